@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -27,6 +28,11 @@ func (ld *load) authorize(ctx context.Context) error {
 	}
 
 	table, _ := ld.sender.Table(ld.req.Table) // nil if the load creates it
+	if table != nil {
+		if err := protection.CheckTakesDeliveries(ld.snapshot(), ld.sender.Policy(), table, ld.req.Source); err != nil {
+			return err
+		}
+	}
 	return ld.req.checkReference(table)
 }
 

@@ -179,7 +179,9 @@ func (s site) expectCode(err error, code string) {
 func (s site) refuses(sql, code string) {
 	s.Helper()
 	_, err := s.try(planner.Request{SQL: sql})
-	s.expectCode(err, code)
+	if e := errs.As(err); e == nil || e.Code != code {
+		s.Errorf("%s: got %v, want %s", sql, err, code)
+	}
 }
 
 const labColumns = "patient,test,value\n"

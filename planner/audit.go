@@ -21,11 +21,12 @@ type trail struct {
 	entry  audit.Entry
 	action *audit.Action // nil unless the statement reads data or changes something
 	read   *audit.Action // action, if the statement's rows must wait for it
+	copies bool          // the statement stores a query's rows, and is logged once that is planned
 }
 
 // beforeReservation queues the entry of a query that is fully planned, so that it shares the reservation's commit.
 func (t *trail) beforeReservation() {
-	if t != nil && t.readsUnlogged() {
+	if t != nil && !t.copies && t.readsUnlogged() {
 		t.describe(true)
 		t.read = t.exec.audit.Enqueue(t.exec.ctx, t.entry)
 		t.action = t.read
@@ -42,6 +43,15 @@ func (t *trail) beforeChange(stmt sqlparse.Statement) error {
 	if t == nil {
 		return nil
 	}
+	switch n := stmt.(type) {
+	case *sqlparse.Insert:
+		t.copies = n.Query != nil
+	case *sqlparse.CreateTable:
+		t.copies = n.Query != nil
+	}
+	if t.copies {
+		return nil
+	}
 	t.describe(false)
 	t.action = t.exec.audit.Begin(t.exec.ctx, t.entry)
 
@@ -51,6 +61,17 @@ func (t *trail) beforeChange(stmt sqlparse.Statement) error {
 		t.action.WaitBriefly(t.exec.ctx)
 		return nil
 	}
+	return t.action.Wait(t.exec.ctx)
+}
+
+// beforeCopy logs a statement that is about to store the rows of its plan. Its first entry thus says whose rows those
+// are, even if a crash loses the second.
+func (t *trail) beforeCopy() error {
+	if t == nil || !t.copies || t.action != nil {
+		return nil
+	}
+	t.describe(true)
+	t.action = t.exec.audit.Begin(t.exec.ctx, t.entry)
 	return t.action.Wait(t.exec.ctx)
 }
 

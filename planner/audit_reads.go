@@ -13,8 +13,10 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -156,8 +158,35 @@ func (t *trail) addScan(r *audit.Read, scan *logical.Scan) {
 		}
 	}
 
-	all := func() []string { return t.exec.sources.of(f.today, scan.Table.ID) }
-	r.Sources = append(r.Sources, physical.Sources(scan, f.scannedSnapshot(scan), f.zone, all)...)
+	r.Sources = append(r.Sources, t.exec.hospitalsOf(scan)...)
+}
+
+// hospitalsOf lists the sources whose rows a scan may return: those that have delivered them, or else those from which
+// they were copied.
+func (s *execution) hospitalsOf(scan *logical.Scan) []string {
+	f, t := s.footprint, scan.Table
+	all := func() []string { return s.sources.of(f.today, t.ID) }
+	delivered := physical.Sources(scan, f.scannedSnapshot(scan), f.zone, all)
+
+	// A statement's rows have no source. An UPDATE may also have put copies into a member's delivery.
+	hasCopies := slices.Contains(delivered, "") || !t.IsProtectedOriginal() && !catalog.IsComputed(t)
+	if !hasCopies || !t.IsCopy() && t.Hospitals == "" {
+		return delivered
+	}
+	copied := t.HospitalCodes()
+	if !t.Recorded {
+		for _, original := range slices.Concat(f.today.Tables(), f.today.DroppedTables()) {
+			if protection.MayHaveRowsOf(t, original) {
+				copied = slices.Concat(copied, s.sources.of(f.today, original.ID), original.HospitalCodes())
+			}
+		}
+	}
+	if source, ok := access.CopiedSource(t); ok {
+		copied = slices.DeleteFunc(copied, func(code string) bool {
+			return physical.Excludes(scan, f.zone, source.ID, code)
+		})
+	}
+	return append(delivered, copied...)
 }
 
 func visitScans(n logical.Node, visit func(*logical.Scan)) {

@@ -46,8 +46,9 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 	if old != nil {
 		in.Replaces = d.inheritSettings(n, old, def, tree, columns)
 	}
-	tree, gaps := p.InheritSubject(def, tree)
-	p.WarnOfErasureGaps(def, gaps)
+	if tree, err = p.Store(def, tree); err != nil {
+		return nil, err
+	}
 	if err := d.protectNew(n, def); err != nil {
 		return nil, err
 	}

@@ -92,6 +92,9 @@ func (d *ddlHandler) keepSubject(move *settings.Move, rows logical.Node) bool {
 	if d.exec.storing().InheritSubject(&trial, rows); trial.HasSubject() || !move.From.HasSubject() {
 		return true
 	}
+	if move.From.Carries(subject.Column) { // it belongs to the old rows
+		return true
+	}
 
 	column, ok := move.Successor(subject.Column)
 	source, _ := move.Successor(subject.SourceColumn)

@@ -127,6 +127,9 @@ func (d *dmlHandler) openOrDivide(b *bind.Binder, tree logical.Node, into *Inser
 	}
 	if v, ok := tree.(*logical.Values); ok && v.Source == "" && v.Feed == nil {
 		d.exec.warn(b.Warnings)
+		if err := d.exec.trail.beforeCopy(); err != nil {
+			return nil, nil, err
+		}
 		if d.exec.req.DryRun {
 			return nil, d.exec.constantResult(&logical.Values{Columns: v.Columns}), nil
 		}
@@ -139,6 +142,9 @@ func (d *dmlHandler) openOrDivide(b *bind.Binder, tree logical.Node, into *Inser
 
 	d.exec.warn(b.Warnings)
 	plan, err := d.exec.planTree(b, tree)
+	if err == nil {
+		err = d.exec.trail.beforeCopy()
+	}
 	if err != nil {
 		return nil, nil, err
 	}

@@ -34,8 +34,9 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 
 	in := &Insertion{Table: t, Expect: t.Version, Statement: info}
 	p.ProtectCopy(next)
-	tree, gaps := p.InheritSubject(next, tree)
-	p.WarnOfErasureGaps(next, gaps)
+	if tree, err = p.Store(next, tree); err != nil {
+		return nil, err
+	}
 	if next.Traits != t.Traits || len(next.Columns) > len(t.Columns) {
 		if in.Table, err = d.exec.snap.Define(next, t.Version); err != nil {
 			return nil, d.exec.withPosition(err, n.Pos, 0)

@@ -43,6 +43,10 @@ type mutation struct {
 	next   *schema.Table         // table, with any companions that the new values need
 	values map[int]sqlparse.Expr // by ordinal in next
 	gaps   lineage.Gaps
+
+	isTemporary bool
+	hasSubquery bool          // in a value or in WHERE
+	traced      *store.Update // set if the subqueries read people
 }
 
 func (d *dmlHandler) deletion(n *sqlparse.Delete) *mutation {
@@ -94,6 +98,9 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 
 	if err := d.exec.storing().CheckStudy(t); err != nil {
 		return nil, err
+	}
+	if err := m.traceSubqueries(); err != nil {
+		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}
 	d.exec.storing().WarnOfSharedCopy(t)
 	found, res, err := m.findAffected()
@@ -197,6 +204,7 @@ func (m *mutation) bindAssignments() error {
 	err = b.BindAssigned(q, into, func(tree logical.Node) error {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
+		m.hasSubquery = hasJoin(tree)
 		m.gaps = m.exec.storing().TraceAssignments(into.Table, tree, columns)
 		if err == nil && m.exec.settings()[store.RevealVariable].I == 0 {
 			err = m.exec.storing().CheckNothingRevealed(m.table, tree, columns)
@@ -378,6 +386,15 @@ func (m *mutation) idLiteral(id schema.ID) sqlparse.Expr {
 
 // bindRewrite plans what becomes of the rows that pass part, or of all rows if that is nil.
 func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node, error) {
+	tree, err := m.bindRows(b, part, m.traced.CarriesPatients())
+	if err != nil || !m.traced.CarriesPatients() {
+		return tree, err
+	}
+	return m.storing().StoreUpdate(m.traced, m.next, tree), nil
+}
+
+// bindRows is bindRewrite before any patients are carried. withMatch adds a last column for the WHERE condition.
+func (m *mutation) bindRows(b *bind.Binder, part sqlparse.Expr, withMatch bool) (logical.Node, error) {
 	p := m.name.Pos
 	from := m.name
 	from.WithLines = m.next.KeepsLines() && m.exec.snap.Has(catalog.CapSortedRewrites)
@@ -395,6 +412,10 @@ func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node
 	if from.WithLines {
 		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.columnRef(bind.LineColumn)})
 		onto.Columns = append(slices.Clip(onto.Columns), schema.LineColumn())
+	}
+	if withMatch {
+		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.matchExpr()})
+		onto.Columns = append(slices.Clip(onto.Columns), schema.Column{Name: "matches", Type: schema.TypeBoolean})
 	}
 
 	tree, err := b.Bind(q)

@@ -47,6 +47,8 @@ type Footprint struct {
 
 	borrowed guard.Decisions // for the owner of the view that the statement computes
 
+	temporaryHospitals []string // the origin of the temporary tables that it reads
+
 	namesRejects      bool
 	personalRecursion bool // a recursive CTE has returned rows about people
 

@@ -235,7 +235,9 @@ func (s *execution) estimateRound(b *bind.Binder, tree logical.Node) error {
 
 // runToEnd runs a part of the statement and passes its rows to yield.
 func (s *execution) runToEnd(b *bind.Binder, tree logical.Node, yield func([]schema.Value) error) (err error) {
-	s.traceRecursion(tree)
+	if err := s.traceRecursion(tree); err != nil {
+		return err
+	}
 	plan, err := s.planTree(b, tree)
 	if err != nil {
 		return err

@@ -1,12 +1,12 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
-	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/store"
@@ -66,6 +66,42 @@ func (st storingStatement) HasOlderNode() bool {
 	return ok && errors.Is(cluster.CheckLevel(st.exec.ctx, needed), catalog.ErrOlderMember)
 }
 
+// Hospitals optimizes the plan, so that its conditions have reached the scans.
+func (st storingStatement) Hospitals(tree logical.Node) []string {
+	s := st.exec.untraced()
+	s.footprint.read.scans = slices.Clone(s.footprint.read.scans) // those of a recursion, which has run already
+	s.footprint.addScans(logical.Optimize(tree, s.env, logical.Rules(s.columnSizes)))
+	s.footprint.snap = s.snap
+
+	found := slices.Clone(s.footprint.temporaryHospitals)
+	for _, read := range s.footprint.read.scans {
+		last, _ := s.guard.Today().LastDefinition(read.Table.ID)
+		isRead := len(s.footprint.exposure.access[read.Table.ID]) > 0 // and not just a list of the rules
+		if isRead && !read.probe && cmp.Or(last, read.Table).IsAboutPeople() {
+			found = append(found, s.hospitalsOf(read.Scan)...)
+		}
+	}
+	return found
+}
+
+func (st storingStatement) Finds(b *bind.Binder, tree logical.Node) (bool, error) {
+	s := st.exec
+	plan, err := s.untraced().optimize(b, tree)
+	if err != nil {
+		return false, err
+	}
+	if !s.affords(plan) {
+		return false, s.checkBytes(plan)
+	}
+	if s.release == nil {
+		if err := s.admit(plan); err != nil {
+			return false, err
+		}
+		defer s.releasePermit()
+	}
+	return s.findsRow(plan)
+}
+
 func (st storingStatement) Warn(code, message string) {
 	st.exec.warnOnce(Warning{Code: code, Message: message})
 }
@@ -103,8 +139,9 @@ func (s *execution) startInput(plan *physical.Plan) (*writeInput, error) {
 }
 
 // traceRecursion examines a part of a recursive CTE, whose rows become constants of the statement's plan.
-func (s *execution) traceRecursion(tree logical.Node) {
+func (s *execution) traceRecursion(tree logical.Node) (err error) {
 	if f := s.footprint; !f.read.isQuery && !f.personalRecursion {
-		f.personalRecursion = slices.ContainsFunc(s.storing().Tracer().Trace(tree), lineage.Column.Personal)
+		f.personalRecursion, err = s.storing().HasPatients(tree)
 	}
+	return err
 }

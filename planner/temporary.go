@@ -66,6 +66,7 @@ func (s *execution) readTemporary(database, name string) (*logical.Values, error
 	}
 
 	s.footprint.read.volatile = true
+	s.footprint.temporaryHospitals = unite(s.footprint.temporaryHospitals, t.Def.HospitalCodes())
 	if s.adopt(&t.Basis); len(t.Basis.names) > 0 {
 		today := s.guard.Today()
 		if !(&revocationCheck{exec: s}).holdsUnder(s.guard.Rights().Policy(), today) {

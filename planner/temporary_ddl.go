@@ -58,7 +58,10 @@ func (h *temporaryHandler) create(n *sqlparse.CreateTable) (*Result, error) {
 	if n.Query == nil {
 		return h.write(nil, nil, next, temporaryWrite{})
 	}
-	tree, _ = p.InheritSubject(next.Def, tree) // for stored copies of it, which warn of any gaps
+	p.Temporary = true
+	if tree, err = p.Store(next.Def, tree); err != nil { // for stored copies of it
+		return nil, err
+	}
 	return h.write(p.Binder, tree, next, temporaryWrite{})
 }
 

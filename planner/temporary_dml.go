@@ -82,14 +82,21 @@ func (h *temporaryHandler) insert(t *temporaryTable, n *sqlparse.Insert) (*Resul
 
 	next := *t
 	next.Def = def
-	tree, _ = p.InheritSubject(next.Def, tree)
+	p.Temporary = true
+	if tree, err = p.Store(next.Def, tree); err != nil {
+		return nil, err
+	}
 	return h.write(p.Binder, tree, next, temporaryWrite{undoable: true})
 }
 
 // mutate rewrites the whole table from one query.
 func (h *temporaryHandler) mutate(t *temporaryTable, m *mutation) (*Result, error) {
 	m.setTable(t.Def)
+	m.isTemporary = true
 	if err := m.bindAssignments(); err != nil {
+		return nil, err
+	}
+	if err := m.traceSubqueries(); err != nil {
 		return nil, err
 	}
 

@@ -109,6 +109,7 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	if served[0].State == "ok" || served[0].Detail == needsToken { // a steward sees deliveries, but not the cluster
 		served = append(served, checkNotation(ctx, c)...)
 		served = append(served, checkTwins(ctx, c)...)
+		served = append(served, checkCopies(ctx, c)...)
 		served = append(served, checkOrder(ctx, c)...)
 		served = append(served, checkSetUp(ctx, c)...)
 	}

@@ -33,7 +33,15 @@ func visibleSources(ctx context.Context, c *client.Client) (*sources.Twins, erro
 		return nil, err
 	}
 
-	const query = "SELECT DISTINCT source FROM assay.deliveries WHERE state IN ('live', 'held')"
+	delivered, err := firstColumn(ctx, c, "SELECT DISTINCT source FROM assay.deliveries WHERE state IN ('live', 'held')")
+	if err != nil {
+		return nil, err
+	}
+	return sources.NewTwins(delivered, listed), nil
+}
+
+// firstColumn returns the values of a query that has one column.
+func firstColumn(ctx context.Context, c *client.Client, query string) ([]string, error) {
 	var body bytes.Buffer
 	if _, err := c.Run(ctx, client.Statement{SQL: query, Format: "csv"}, &body); err != nil {
 		return nil, err
@@ -43,5 +51,5 @@ func visibleSources(ctx context.Context, c *client.Client) (*sources.Twins, erro
 		return nil, err
 	}
 	belowHeader := records[min(1, len(records)):]
-	return sources.NewTwins(slices.Concat(belowHeader...), listed), nil
+	return slices.Concat(belowHeader...), nil
 }

@@ -20,7 +20,7 @@ type eraseCmd struct {
 type eraseFlags struct {
 	subjectFlags
 	dryRun, yes, noWait bool
-	twins               bool
+	twins, otherNumbers bool
 	format              string
 }
 
@@ -33,6 +33,9 @@ func (ec eraseCmd) command() *cobra.Command {
 ERASE right and cannot be undone. The command shows what would go and asks first. It then waits
 until no query shows the people, and prints the report; 'assay erasure' shows it again later.
 
+If a patient's number was changed, the dry run names the other numbers. Their rows stay unless you
+add --other-numbers, which --yes does not imply.
+
 --file reads one identifier per line, or a CSV file or workbook with the headings identifier and
 source. Unlike arguments, a file stays out of the shell's history.`,
 		Example: `  assay erase P1042 P2077 --source H0042 --dry-run
@@ -44,6 +47,8 @@ source. Unlike arguments, a file stays out of the shell's history.`,
 	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "erase without asking")
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "return as soon as the erasure has started")
 	cmd.Flags().BoolVar(&f.twins, "twins", false, "also erase under the sources that differ only in case or blanks")
+	cmd.Flags().BoolVar(&f.otherNumbers, "other-numbers", false,
+		"also erase the numbers that these patients have had before or since")
 	cli.FormatFlag(cmd, &f.format)
 
 	cmd.RunE = ec.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
@@ -64,7 +69,7 @@ func (ec eraseCmd) run(ctx context.Context, c *client.Client, f *eraseFlags, arg
 		return err
 	}
 	for i := range list.subjects {
-		list.subjects[i].Twins = f.twins
+		list.subjects[i].Twins, list.subjects[i].OtherNumbers = f.twins, f.otherNumbers
 	}
 
 	// Even with --yes, since only a dry run reveals a mistyped identifier.
@@ -74,11 +79,11 @@ func (ec eraseCmd) run(ctx context.Context, c *client.Client, f *eraseFlags, arg
 	}
 	switch unmatched := describeUnmatched(plan, list); {
 	case f.dryRun:
-		return printErasure(ec.term, f.format, plan, unmatched)
+		return printErasure(ec.term, f.format, plan, unmatched+describeOtherNumbers(plan, list))
 	case f.yes:
 		fmt.Fprint(ec.term.Err, unmatched)
 	default:
-		if err := ec.confirm(ctx, plan, unmatched); err != nil {
+		if err := ec.confirm(ctx, plan, unmatched+describeOtherNumbers(plan, list)); err != nil {
 			return err
 		}
 	}
@@ -102,6 +107,19 @@ func describeUnmatched(plan *client.Erasure, list *subjectList) string {
 	}
 	return fmt.Sprintf("Found nowhere: %s. An erasure still keeps them out of later loads.\n",
 		list.locate(plan.Unmatched))
+}
+
+// describeOtherNumbers names them, which only a dry run may.
+func describeOtherNumbers(plan *client.Erasure, list *subjectList) (text string) {
+	for _, other := range plan.OtherNumbers {
+		fate := "stays, unless you add --other-numbers"
+		if other.Erased {
+			fate = "is erased too"
+		}
+		text += fmt.Sprintf("%q also has the number %q, which %s.\n",
+			list.subjects[other.Position-1].Identifier, other.Identifier, fate)
+	}
+	return text
 }
 
 // confirm shows the dry run beside the question, so that standard output holds only the report.

@@ -86,6 +86,12 @@ func printErasure(term cli.Terminal, format string, e *client.Erasure, note stri
 	}
 
 	fmt.Fprintf(term.Out, "%s\n%s", erasureHeadline(e), note)
+	if e.OthersRemain > 0 {
+		fmt.Fprintf(term.Out, "This leaves %s of the same %s; see the place \"other numbers\".\n",
+			plural.Count(e.OthersRemain, "other number"), plural.Pick(e.Subjects, "patient", "patients"))
+	} else if e.OthersErased > 0 {
+		fmt.Fprintf(term.Out, "This includes %s.\n", plural.Count(e.OthersErased, "other number"))
+	}
 	if e.Error != "" {
 		fmt.Fprintf(term.Out, "The last attempt stopped and will be repeated: %s\n", e.Error)
 	}

@@ -53,13 +53,13 @@ func TestRightsFollowThePatient(t *testing.T) {
 }
 
 // newBareWalk starts a node without tables.
-func newBareWalk(t *testing.T, seed int) *patientWalk {
+func newBareWalk(t *testing.T, seed int, moreUsers ...string) *patientWalk {
 	c := &restorable{
 		tenants: &tenants{t: t, tokens: map[string]string{}},
 		bin:     cmp.Or(*rightsBinary, binary(t)), mirror: "file://" + t.TempDir(), files: t.TempDir(),
 	}
 	c.serve(t, t.TempDir(), c.mirror)
-	c.addUsers("sam DEFAULT ROLE steward", "dana")
+	c.addUsers(append([]string{"sam DEFAULT ROLE steward", "dana"}, moreUsers...)...)
 	return &patientWalk{
 		restorable: c, r: rand.New(rand.NewPCG(uint64(seed), 7)), optedOut: map[string]bool{}, erased: map[string]bool{},
 	}

@@ -12,4 +12,6 @@ type ErasureSubject struct {
 	Source     string `json:"source,omitempty"` // required if any table has its subject PER SOURCE
 	// Twins confirms that the identifier means the same person in the sources that differ only in case or blanks.
 	Twins bool `json:"twins,omitempty"`
+	// OtherNumbers also erases the numbers from which, or to which, all rows of this one have moved.
+	OtherNumbers bool `json:"other_numbers,omitempty"`
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 )
 
-// Erasure is the report of an erasure or of its dry run. It holds no identifier.
+// Erasure is the report of an erasure or of its dry run. Only the dry run holds identifiers.
 type Erasure struct {
 	ID          string    `json:"id,omitempty"` // none in a dry run
 	State       string    `json:"state"`        // planned, running, waiting or done
@@ -23,6 +23,19 @@ type Erasure struct {
 	Tables       []ErasureTable `json:"tables"`
 	Places       []ErasurePlace `json:"places"`
 	Error        string         `json:"error,omitempty"` // why the last attempt stopped; it is repeated
+
+	OtherNumbers []ErasureNumber `json:"other_numbers,omitempty"` // in a dry run
+	OthersErased int             `json:"other_numbers_erased,omitempty"`
+	OthersRemain int             `json:"other_numbers_remaining,omitempty"`
+	OthersIn     []string        `json:"other_numbers_in,omitempty"` // the tables with rows under the remaining ones
+}
+
+// ErasureNumber is a number that a subject has had before or since.
+type ErasureNumber struct {
+	Position   int    `json:"position"` // of the subject in the request, from 1
+	Identifier string `json:"identifier"`
+	Source     string `json:"source,omitempty"`
+	Erased     bool   `json:"erased"` // the request includes it
 }
 
 // ErasureTable counts what an erasure removes from one table.

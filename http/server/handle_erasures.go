@@ -15,7 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/plural"
 )
 
-// erasureHandlers serves the erasure of people. Identifiers appear in the body of one request and nowhere else.
+// erasureHandlers serves the erasure of people. Identifiers appear only in a request and in its dry run.
 type erasureHandlers struct{ erasures Erasures }
 
 func (h erasureHandlers) routes() []route {

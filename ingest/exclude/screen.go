@@ -24,7 +24,8 @@ type Screen struct {
 	list    *erasure.List
 	table   *schema.Table
 	source  string
-	columns []int // ordinals of the subject column and its companion
+	columns []int                   // ordinals of the subject column and its companion
+	carried []schema.CarriedPatient // beside the subject
 	text    []byte
 }
 
@@ -39,13 +40,14 @@ func New(list *erasure.List, t *schema.Table, source string) *Screen {
 	if text := t.Companion(s.columns[0], schema.TextRole); text >= 0 {
 		s.columns = append(s.columns, text)
 	}
+	s.carried = carriedBesideSubject(t)
 	return s
 }
 
 // Concerns reports whether a delivery from a source can hold somebody on the list.
 func Concerns(list *erasure.List, t *schema.Table, source string) bool {
 	return t.HasSubject() && list.Len() > 0 && (source == "" || t.Subject.SourceColumn != 0 ||
-		list.HasSource(source) || !t.Subject.PerSource && list.HasSource(""))
+		list.HasSource(source) || !t.Subject.PerSource && list.HasSource("") || len(t.CarriedPatients()) > 0)
 }
 
 // applies reports whether an entry means the person who has its identifier at a source.
@@ -114,6 +116,14 @@ func (s *Screen) remove(b *batch.Batch) (*batch.Batch, int64) {
 				}
 				listed[row] = true
 			}
+		}
+	}
+	for row := 0; row < b.Len && len(s.carried) > 0; row++ {
+		if s.carriesListed(b.Cols, row) {
+			if listed == nil {
+				listed = make([]bool, b.Len)
+			}
+			listed[row] = true
 		}
 	}
 	if listed == nil {

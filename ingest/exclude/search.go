@@ -50,6 +50,11 @@ func (h *Hits) Search(
 	if id := t.Subject.SourceColumn; id != 0 {
 		req.Columns = append(req.Columns, id)
 	}
+	for _, id := range s.carriedColumns() {
+		if !slices.Contains(req.Columns, id) {
+			req.Columns = append(req.Columns, id)
+		}
+	}
 	req.Output = len(req.Columns)
 
 	running, err := store.Scan(ctx, req)
@@ -59,7 +64,7 @@ func (h *Hits) Search(
 	for reader := running.Reader(); ; {
 		b, err := reader.Next(ctx)
 		if b != nil && err == nil {
-			err = h.add(s, b.Compact())
+			err = h.add(s, req.Columns, b.Compact())
 		}
 		if b == nil || err != nil {
 			h.Positions = slices.AppendSeq(h.Positions, maps.Keys(s.Positions))
@@ -68,19 +73,27 @@ func (h *Hits) Search(
 	}
 }
 
-func (h *Hits) add(s *Screen, b *batch.Batch) error {
-	var sources *batch.Vector
-	if s.table.Subject.SourceColumn != 0 {
-		sources = b.Cols[len(b.Cols)-1]
+// add counts the rows of a batch that has the columns with some IDs.
+func (h *Hits) add(s *Screen, ids []uint32, b *batch.Batch) error {
+	columns := make([]*batch.Vector, len(s.table.Columns))
+	for i, id := range ids {
+		if at := s.table.ColumnByID(id); at >= 0 {
+			columns[at] = b.Cols[i]
+		}
 	}
+	var sources *batch.Vector
+	if id := s.table.Subject.SourceColumn; id != 0 {
+		sources = columns[s.table.ColumnByID(id)]
+	}
+	isCarried := s.table.Carries(s.table.Subject.Column) // then a row without an identifier is nobody's
 
 	for row := range b.Len {
 		v := b.Cols[2]
 		if len(s.columns) > 1 && v.IsNull(row) {
 			v = b.Cols[3]
 		}
-		found := s.find(v, row)
-		if found == nil && !v.IsNull(row) {
+		found, carriesListed := s.find(v, row), s.carriesListed(columns, row)
+		if found == nil && !carriesListed && (isCarried || !v.IsNull(row)) {
 			continue
 		}
 		delivery, err := schema.ParseID(b.Cols[0].Value(row).S)
@@ -89,11 +102,13 @@ func (h *Hits) add(s *Screen, b *batch.Batch) error {
 		}
 
 		switch source := sourceIn(sources, row, sourceIn(b.Cols[1], row, "")); {
-		case found == nil:
-			increment(&h.Nameless, delivery)
 		case s.anyApplies(found, source):
 			increment(&h.Rows, delivery)
 			h.noteSpelling(v.Value(row).String(), found)
+		case carriesListed:
+			increment(&h.Rows, delivery)
+		case found == nil:
+			increment(&h.Nameless, delivery)
 		case source == "":
 			increment(&h.Unattributed, delivery)
 		case !s.table.Subject.PerSource:

@@ -45,14 +45,14 @@ func (s *Screen) isListed(b *batch.Batch, row int) bool {
 			return true
 		}
 	}
-	return false
+	return s.carriesListed(b.Cols, row)
 }
 
 // RulesOut reports whether a segment's filter of subjects shows that Hits.Search would find nothing.
 func RulesOut(
 	ctx context.Context, store scan.SegmentOpener, probes []uint64, t *schema.Table, seg *schema.Segment,
 ) bool {
-	if len(probes) == 0 {
+	if len(probes) == 0 || !onlySubjectMatters(t) {
 		return false
 	}
 	file, release, err := store.OpenSegment(ctx, seg)

@@ -1,6 +1,6 @@
 // Package renumber follows results from one patient number to another, so that opt-outs and erasures can follow too.
 //
-// Nothing records who has become whom, since such a record would itself have to be erased. The stored rows tell: a key
+// No table records who has become whom, since such a record would itself have to be erased. The stored rows tell: a key
 // ties the versions of a result together (by_key.go), and so does the difference between a delivery before and after an
 // UPDATE (by_update.go).
 //

@@ -2,8 +2,6 @@ package renumber
 
 import (
 	"context"
-	"maps"
-	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
 )
@@ -28,9 +26,9 @@ func (all departures) add(from, to Patient, at uint64) {
 	all[from].at = max(all[from].at, at)
 }
 
-// Successors is the reverse of Merged: it lists the numbers to which all rows of a wanted patient have moved. A number
-// whose rows have gone to several others has no successor, since it may have stood for several people.
-func (f *Finder) Successors(ctx context.Context, concerned func(source string) bool) (found []Patient, _ error) {
+// Successors is the reverse of Merged: it lists the moves that have taken all rows of a wanted patient to another
+// number. A number whose rows have gone to several others has no successor, since it may have stood for several people.
+func (f *Finder) Successors(ctx context.Context, concerned func(source string) bool) (found []Move, _ error) {
 	moved, byKey := departures{}, departures{}
 	for _, h := range f.Histories(concerned) {
 		if err := f.departuresByUpdate(ctx, h, moved); err != nil {
@@ -58,9 +56,13 @@ func (f *Finder) Successors(ctx context.Context, concerned func(source string) b
 		return nil, err
 	}
 	for from := range movedAt {
-		found = slices.AppendSeq(found, maps.Keys(moved[from].to))
+		for to := range moved[from].to {
+			if to.Identifier != "" {
+				found = append(found, Move{From: from, To: to})
+			}
+		}
 	}
-	return slices.DeleteFunc(found, func(p Patient) bool { return p.Identifier == "" }), nil
+	return found, nil
 }
 
 func (f *Finder) departuresByUpdate(ctx context.Context, h *History, moved departures) error {

@@ -2,14 +2,18 @@ package rewrite
 
 import (
 	"context"
+	"reflect"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -70,7 +74,39 @@ func (rw *Rewriter) insert(ctx context.Context, in *Insertion) (*receipt.Receipt
 	if in.Expect != in.Table.Version {
 		cmd.Table = in.Table
 	}
-	return rw.commitDelivery(ctx, d, durability, txn.Delivery{Command: cmd, Started: started, Replaces: in.Replaces})
+	for {
+		r, err := rw.commitDelivery(ctx, d, durability, txn.Delivery{Command: cmd, Started: started, Replaces: in.Replaces})
+		if in.Expect == 0 || !errcode.Is(err, errcode.TableChanged) || !followOrigin(rw.writer.Snapshot(), in, cmd) {
+			return r, err
+		}
+	}
+}
+
+// followOrigin lets an insertion follow others that have only added to the origin of its table, as when each of several
+// copies another hospital's rows. It reports false if the table has changed in any other way, or not at all.
+func followOrigin(snap *catalog.Snapshot, in *Insertion, cmd *catalog.CommitDelivery) bool {
+	today, exists := snap.TableByID(in.Table.ID)
+	if !exists || today.Version <= cmd.Expect {
+		return false
+	}
+	isLikeToday := func(t *schema.Table) bool {
+		a, b := *t, *today
+		a.Version, a.Traits, b.Traits = b.Version, a.WithoutLists(), b.WithoutLists()
+		return reflect.DeepEqual(a, b)
+	}
+	wasPlannedOn := func(t *schema.Table) bool { return t.Version == in.Expect && isLikeToday(t) }
+	if !isLikeToday(in.Table) && !slices.ContainsFunc(snap.Definitions(today.ID), wasPlannedOn) {
+		return false
+	}
+
+	next := *in.Table
+	next.Version = today.Version + 1
+	next.AddLists(today.Provenance)
+	cmd.Expect, cmd.Table = today.Version, &next
+	if isLikeToday(&next) && next.Hospitals == today.Hospitals && next.Originals == today.Originals {
+		cmd.Table = nil
+	}
+	return true
 }
 
 func (rw *Rewriter) authorizeInsert(ctx context.Context, in *Insertion) error {

@@ -34,7 +34,8 @@ type numbersOfSource struct {
 func (n *earlierNumbers) in(
 	ctx context.Context, l Lists, entries []entry, t *schema.Table, at uint64,
 ) (found []entry, _ error) {
-	if len(entries) == 0 || at == 0 && !t.FromProtected {
+	isCopy := t.FromProtected && !t.IsProtectedOriginal()
+	if len(entries) == 0 || at == 0 && !isCopy {
 		return nil, nil
 	}
 	for _, original := range l.Snap.Tables() {
@@ -43,7 +44,7 @@ func (n *earlierNumbers) in(
 		case !original.Protected || !original.HasSubject():
 			continue
 		case original.ID == t.ID:
-		case t.FromProtected && !original.FromProtected: // CopyOf names only the first table of a join
+		case isCopy && original.IsProtectedOriginal(): // a number that has changed in any of them is the patient's
 			readAt, _ = protection.CopiedAt(l.Snap, t, at)
 		default:
 			continue

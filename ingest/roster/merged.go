@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -16,60 +17,157 @@ import (
 // entries, they outlast the history from which they are known, an erasure and a restore.
 func (l Lists) MergedNumbers(ctx context.Context, list *schema.Table, delivery schema.ID) (*batch.Batch, error) {
 	use, _ := l.useOf(list)
-	var added []entry
+	var added []renumber.Patient
 	err := l.Read.eachIn(ctx, l.Snap.RowsOf(delivery), list, use, func(e entry, _ catalog.Slot) {
-		added = append(added, e)
+		added = append(added, renumber.Patient{Source: e.source, Identifier: e.identifier})
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	merged := map[renumber.Patient]bool{}
-	for len(added) > 0 { // a number may have been merged again, or several into one
-		found, err := l.mergedWith(ctx, added)
+	merges, err := l.FindMerges(ctx, added, (*schema.Table).IsProtectedOriginal)
+	if err != nil || len(merges.found) == 0 {
+		return nil, err
+	}
+	err = l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
+		delete(merges.found, renumber.Patient{Source: e.source, Identifier: e.identifier})
+	})
+	return (&Carry{List: list, use: use}).rowsFor(merges.found), err
+}
+
+// Merges is what the tables and earlier erasures know about the other numbers of some patients.
+type Merges struct {
+	// found has every number that may be theirs. It includes one whose rows have gone to several numbers.
+	found map[renumber.Patient]bool
+	// same ties a number to each one that has got all its rows, in both directions.
+	same  map[renumber.Patient][]renumber.Patient
+	links map[renumber.Patient][]erasure.Link
+
+	numeric bool // some of those are as a numeric column has them
+}
+
+// FindMerges follows some numbers through the tables that pass a test. A number without a source stands for those of
+// all sources. Both opt-outs and erasures find a patient's other numbers here.
+func (l Lists) FindMerges(
+	ctx context.Context, numbers []renumber.Patient, searched func(*schema.Table) bool,
+) (*Merges, error) {
+	m := &Merges{
+		found: map[renumber.Patient]bool{}, same: map[renumber.Patient][]renumber.Patient{},
+		links: map[renumber.Patient][]erasure.Link{},
+	}
+	for len(numbers) > 0 { // a number may have been merged again, or several into one
+		found, err := m.followLinks(l, numbers)
 		if err != nil {
 			return nil, err
 		}
-		added = nil
+		for _, t := range l.Snap.Tables() {
+			if !t.HasSubject() || !searched(t) {
+				continue
+			}
+			inTable, err := m.followRows(ctx, l, t, numbers)
+			if err != nil {
+				return nil, err
+			}
+			found = append(found, inTable...)
+		}
+
+		numbers = nil
 		for _, p := range found {
-			if !merged[p] {
-				merged[p] = true
-				added = append(added, entry{p.Source, p.Identifier})
+			if !m.found[p] {
+				m.found[p] = true
+				numbers = append(numbers, p)
 			}
 		}
 	}
-	if len(merged) == 0 {
-		return nil, nil
-	}
-
-	err = l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
-		delete(merged, renumber.Patient{Source: e.source, Identifier: e.identifier})
-	})
-	return (&Carry{List: list, use: use}).rowsFor(merged), err
+	return m, nil
 }
 
-// mergedWith returns the numbers that were merged into some entries, and those into which the entries were merged.
-func (l Lists) mergedWith(ctx context.Context, entries []entry) (found []renumber.Patient, _ error) {
-	named := map[string]bool{}
-	for _, e := range entries {
-		named[e.source] = true
+// followLinks returns the numbers that an erasure under one of the given ones has spared.
+func (m *Merges) followLinks(l Lists, numbers []renumber.Patient) (found []renumber.Patient, _ error) {
+	if erasure.Requested(l.Snap) == 0 {
+		return nil, nil
 	}
-	for _, t := range l.Snap.Tables() {
-		if !t.Protected || !t.HasSubject() || t.FromProtected {
-			continue
-		}
-		anySource := named[""] || !t.Subject.PerSource || t.Subject.SourceColumn != 0
-		concerned := func(source string) bool { return anySource || named[strings.TrimSpace(source)] }
-		finder := renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)}
-		earlier, err := finder.Merged(ctx, concerned)
+	twins := l.Twins()
+	for _, p := range numbers {
+		links, err := erasure.Links(l.Snap, p.Identifier, func(source string) bool {
+			return source == "" || p.Source == "" || source == p.Source || twins.Are(source, p.Source)
+		})
 		if err != nil {
 			return nil, err
 		}
-		later, err := finder.Successors(ctx, concerned)
-		if err != nil {
-			return nil, err
+		m.links[p] = links
+		for _, link := range links {
+			for _, n := range link.Spared {
+				other := renumber.Patient{Source: n.Source, Identifier: n.Identifier}
+				m.tie(p, other)
+				found = append(found, other)
+			}
 		}
-		found = slices.Concat(found, earlier, later)
 	}
 	return found, nil
+}
+
+// followRows returns the numbers that were merged into the given ones in a table, and those into which they were.
+func (m *Merges) followRows(
+	ctx context.Context, l Lists, t *schema.Table, numbers []renumber.Patient,
+) ([]renumber.Patient, error) {
+	named, entries := map[string]bool{}, make([]entry, len(numbers))
+	for i, p := range numbers {
+		named[p.Source], entries[i] = true, entry{p.Source, p.Identifier}
+	}
+	anySource := named[""] || !t.Subject.PerSource || t.Subject.SourceColumn != 0
+	concerned := func(source string) bool { return anySource || named[strings.TrimSpace(source)] }
+
+	finder := renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)}
+	found, err := finder.Merged(ctx, concerned)
+	if err != nil {
+		return nil, err
+	}
+	moves, err := finder.Successors(ctx, concerned)
+	for _, move := range moves {
+		m.tie(move.From, move.To)
+		found = append(found, move.To)
+	}
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+
+	// The table may spell a given number otherwise: without its source, or without its leading zeros.
+	for _, p := range numbers {
+		stored := finder.Person(p)
+		m.tie(p, stored)
+		if t.LostZeros() {
+			stored.Identifier = plainNumber(p.Identifier)
+			m.numeric = true
+			m.tie(p, stored)
+		}
+	}
+	return found, nil
+}
+
+func (m *Merges) tie(a, b renumber.Patient) {
+	if a != b && !slices.Contains(m.same[a], b) {
+		m.same[a], m.same[b] = append(m.same[a], b), append(m.same[b], a)
+	}
+}
+
+// IsSpelling reports whether a number that Of has returned is the given one without its leading zeros.
+func (m *Merges) IsSpelling(found, given renumber.Patient) bool {
+	return m.numeric && found.Identifier == plainNumber(given.Identifier)
+}
+
+// Of returns the numbers that are sure to be one patient's, beginning with the given one, and the links among them. It
+// leaves out a number whose rows have gone to several others, since that may have stood for several people.
+func (m *Merges) Of(p renumber.Patient) (numbers []renumber.Patient, links []erasure.Link) {
+	numbers = []renumber.Patient{p}
+	seen := map[renumber.Patient]bool{p: true}
+	for i := 0; i < len(numbers); i++ {
+		links = append(links, m.links[numbers[i]]...)
+		for _, other := range m.same[numbers[i]] {
+			if !seen[other] {
+				seen[other], numbers = true, append(numbers, other)
+			}
+		}
+	}
+	return numbers, links
 }

@@ -105,7 +105,8 @@ func listedIn(t *schema.Table, entries []entry) func(renumber.Patient) bool {
 
 func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) forms {
 	labels, carries := t.Subject.HashLabels(), t.Column(schema.CarriedSubject) >= 0
-	if carries {
+	hasOthers := t.Carries(t.Subject.Column) && len(labels) > 1 // its original had only pseudonyms
+	if len(t.CarriedPatients()) > 0 {
 		labels = append(labels, subject.CarriedLabel)
 	}
 
@@ -118,7 +119,7 @@ func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) for
 	}
 
 	// Nothing is carried for the second patient of a pair, or in a copy from before the protection.
-	needsKeys := len(labels) > 0 && (!carries || len(t.PatientColumns()) > 1)
+	needsKeys := t.Subject.Hashes != "" && (!carries || hasOthers || len(t.PatientColumns()) > 1)
 	for _, original := range snap.Tables() {
 		f.numbers = f.numbers || original.Protected && original.LostZeros()
 		if original.Subject.PerSource && needsKeys {

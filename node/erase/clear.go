@@ -133,7 +133,10 @@ func (c *clearing) clearAll(ctx context.Context, snap *catalog.Snapshot, jobs []
 		}
 	}
 	stale, err := c.clearViews(ctx, changed)
-	return stale, cmp.Or(err, c.unreadable)
+	if err := cmp.Or(err, c.unreadable); err != nil {
+		return stale, err
+	}
+	return stale, c.locateSpared(ctx, jobs)
 }
 
 func (c *clearing) surveyOf(table uint32) *survey {

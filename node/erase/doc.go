@@ -3,6 +3,7 @@
 // A request puts keyed hashes on the list in raft/erasure, which closes loads to those people at once. The rest is the
 // difference between that list and what is stored, so it needs no progress record and a new leader simply looks again:
 //
+//	other_numbers.go       before the request is stored: find the numbers that its patients have had before or since
 //	survey.go, search.go   find the segments and side files that hold somebody
 //	renumbered.go          find the versions of their results that have another patient number
 //	clear.go               replace those files in every version; below level 4, rewrite or purge whole deliveries

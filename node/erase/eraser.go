@@ -60,6 +60,7 @@ type Config struct {
 type Eraser struct {
 	cfg      Config
 	policies access.Cache
+	erased   erasure.Cache
 	search   *pieces.Step[search, searched]
 
 	searchEarlier *pieces.Step[earlierSearch, earlierFound]

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -64,7 +66,11 @@ func (e *Eraser) places(snap *catalog.Snapshot, j *erasure.Job, o offsite) []era
 	if j.NobodyMatched {
 		rows = "Nobody matched, so no row is erased. Check the source, the case and leading zeros."
 	}
+	if j.OthersRemain > 0 {
+		rows = "Only those under the requested numbers. The patients have other numbers, whose rows stay."
+	}
 	l.add("rows", cleared, never, rows)
+	addOtherNumbers(&l, j)
 	l.add("rejects", cleared, never, "Their rejected lines are blanked, and still counted.")
 	l.add("receipts", cleared, never, "Quoted lines, warnings and recorded statements.")
 	l.add("held files", cleared, never, "Those that await approval are rewritten. Rejected ones lose their files.")
@@ -93,6 +99,27 @@ func (e *Eraser) places(snap *catalog.Snapshot, j *erasure.Job, o offsite) []era
 		return append(l, j.Unreached...)
 	}
 	return append(l, unreached(snap, j)...)
+}
+
+// addOtherNumbers stands beside the rows, since a reader who stops there must not take the patient for gone.
+func addOtherNumbers(l *placeList, j *erasure.Job) {
+	const name = "other numbers"
+	const remedy = " If they are the same patients', erase the requested numbers again with --other-numbers " +
+		"(over HTTP, other_numbers in each subject). Its dry run names them."
+	remain := plural.Count(j.OthersRemain, "other number") + " of these patients " +
+		plural.Pick(j.OthersRemain, "remains", "remain")
+	switch {
+	case j.OthersUnknown:
+		l.beyond(name, "The search for the patients' other numbers has failed. If a number was changed, erase the "+
+			"other one too.")
+	case j.OthersRemain == 0:
+	case len(j.OthersIn) > 0:
+		l.beyondIf(name, j.OthersIn, remain+", with rows in: %s."+remedy)
+	case j.OthersLocated:
+		l.beyond(name, remain+". No table has such rows now, but later files with them would be loaded."+remedy)
+	default:
+		l.beyond(name, remain+"."+remedy)
+	}
 }
 
 // unreached returns the places that no later step can clear.
@@ -149,7 +176,8 @@ func (e *Eraser) addNodes(l *placeList, snap *catalog.Snapshot, j *erasure.Job, 
 
 // addTables names the tables that may hold the people and that the erasure does not change.
 func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
-	var attached, releases, untraced, unmarked []string
+	var attached, releases, untraced, unknown, unmarked []string
+	policy := new(access.Cache).Policy(snap)
 	refreshed := dependentViews(snap, j.Changed)
 	unknownLabel := func(label string) bool { return !slices.Contains(j.Labels, label) }
 	for _, t := range append(snap.Tables(), snap.DroppedTables()...) {
@@ -167,6 +195,9 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 		case slices.ContainsFunc(refreshed, func(v *schema.Table) bool { return v.ID == t.ID }):
 		case t.Untraced || slices.ContainsFunc(t.Subject.HashLabels(), unknownLabel):
 			untraced = append(untraced, name)
+		case protection.HasUnknownOrigin(snap, policy, t), t.IsCopy() && !t.FromProtected && !t.HasSubject() && !t.Summary:
+			unknown = append(unknown, name)
+		case t.FromProtected && !t.HasSubject() && access.IsKeptByStudy(t): // an extract's list of files
 		case !t.HasSubject() && (!t.Summary || !exists):
 			unmarked = append(unmarked, name)
 		}
@@ -198,6 +229,8 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 	l.beyondIf("other sources", withRows(j.Elsewhere), "These rows have a listed identifier in another source, and "+
 		"stay: %s. If they are the same person's, erase again with that source.")
 	l.beyondIf("untraced copies", untraced, "These were made from people's rows in a way that cannot be followed: %s.")
+	l.beyondIf("copies of unknown origin", unknown, "These were made from people's rows, and do not say whether a row "+
+		"is one person's: %s. Unless they hold only totals, drop them and make them again.")
 	l.beyondIf("stale summaries", j.Stale, "These could not be refreshed, and keep their figures: %s.")
 	l.beyondIf("tables without a subject", unmarked, "These were not searched: %s.")
 	l.beyondIf("attached files", attached, "Assay never changes the files of these tables: %s.")

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -156,11 +157,7 @@ func copiesOf(snap *catalog.Snapshot, originals []uint32) (names []string) {
 	for _, t := range snap.Tables() {
 		isCopyOf := func(id uint32) bool {
 			original, ok := snap.LastDefinition(id)
-			if !ok || id == t.ID {
-				return false
-			}
-			// CopyOf names only the first table of a join, and does not follow a rename.
-			return t.CopyOf == original.Name || t.FromProtected && original.Protected
+			return ok && protection.MayHaveRowsOf(t, original)
 		}
 		isCohort := t.Reference && access.IsKeptByStudy(t) && strings.HasPrefix(t.Database, access.StudyPrefix)
 		if t.HasSubject() && !isCohort && !catalog.IsComputed(t) && slices.ContainsFunc(originals, isCopyOf) {

@@ -16,7 +16,7 @@ import (
 // The callers of these methods must have checked the right to erase.
 
 func (e *Eraser) newJob(
-	ctx context.Context, subjects []erasure.Subject,
+	ctx context.Context, subjects []erasure.Subject, isDryRun bool,
 ) (*catalog.Snapshot, *erasure.Request, *erasure.Job, error) {
 	if err := e.cfg.Catalog.Barrier(ctx); err != nil {
 		return nil, nil, nil, err
@@ -33,12 +33,21 @@ func (e *Eraser) newJob(
 		By: author.Name, RequestedAt: time.Now().UTC().Truncate(time.Second), Subjects: len(subjects),
 		Tables: []erasure.Table{},
 	}
+
+	others, err := e.findOtherNumbers(ctx, snap, subjects)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	others.addTo(req, j)
+	if isDryRun {
+		j.OtherNumbers = others.all
+	}
 	return snap, req, j, nil
 }
 
 // Plan returns what an erasure would remove, and changes nothing.
 func (e *Eraser) Plan(ctx context.Context, subjects []erasure.Subject) (*erasure.Report, error) {
-	snap, req, j, err := e.newJob(ctx, subjects)
+	snap, req, j, err := e.newJob(ctx, subjects, true)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +56,10 @@ func (e *Eraser) Plan(ctx context.Context, subjects []erasure.Subject) (*erasure
 	var all []*findings
 	spec := pieces.Spec{Kind: JobKind, Subject: map[string]string{"rehearse": "1"}, Private: true, Urgent: true}
 	err = e.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) (err error) {
-		all, err = c.lookAtAll(ctx, snap, req.Labels)
+		if all, err = c.lookAtAll(ctx, snap, req.Labels); err == nil && req.Spared != nil {
+			j.OthersIn, err = e.tablesWith(ctx, snap, req.Spared)
+			j.OthersLocated = true
+		}
 		return err
 	})
 	if err != nil {
@@ -79,7 +91,7 @@ func (e *Eraser) Plan(ctx context.Context, subjects []erasure.Subject) (*erasure
 // Start records an erasure. From then on no load accepts the people, and the leader removes them.
 func (e *Eraser) Start(ctx context.Context, subjects []erasure.Subject) (report *erasure.Report, err error) {
 	err = catalog.RetryOnConflict(func() error {
-		snap, req, j, err := e.newJob(ctx, subjects)
+		snap, req, j, err := e.newJob(ctx, subjects, false)
 		if err != nil {
 			return err
 		}

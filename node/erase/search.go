@@ -102,7 +102,7 @@ func (s *survey) searchAll(
 	deliveries []*catalog.Delivery,
 ) error {
 	runner, req := s.eraser.cfg.Pieces, search{List: s.list, Readings: readingsOf(snap, t)}
-	key := fmt.Sprint(s.list.Len(), t.Subject)
+	key := fmt.Sprint(s.list.Len(), s.list.Checksum(), t.Subject) // one job searches for two lists
 	size := min(pieces.BytesOf(segments)/searchBytesFactor, searchBytesFactor*pieces.MaxBytes)
 
 	var all []pieces.Piece[search]

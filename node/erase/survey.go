@@ -62,6 +62,7 @@ type findings struct {
 
 	hits         map[schema.ID]bool // the deliveries that hold somebody in segments
 	counts       erasure.Table
+	current      int64 // those of counts.Rows that queries show
 	unattributed int64
 	nameless     int64
 	elsewhere    map[string]int64 // by source
@@ -259,6 +260,9 @@ func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.S
 		if p.Live && seg.Removed == 0 {
 			f.counts.Rows += o.Rows[p.StoredID()]
 			f.noteSpared(o, p.StoredID(), p.Source)
+			if !seg.IsShelved() {
+				f.current += o.Rows[p.StoredID()]
+			}
 		}
 		d, ok := snap.Delivery(p.Delivery)
 		hit := o.Rows[p.StoredID()] > 0

@@ -100,7 +100,7 @@ func (p *plan) addNeededColumns(t *restoredTable) {
 	for _, c := range now.Columns {
 		name := strings.ToLower(c.Name)
 		n := Note{Kind: "column", Name: def.Name + "." + c.Name, Outcome: Absent, Detail: "not restored"}
-		if def.Column(name) >= 0 {
+		if def.Column(name) >= 0 || c.IsCarried() { // the restored rows have carried nothing there
 			continue
 		}
 		// It may have been made from a column that returns, as by SELECT patient AS pid.
@@ -160,6 +160,9 @@ func (p *plan) columnsOfSettings(t *schema.Table) map[string]bool {
 func followSubject(t *restoredTable) {
 	now, next := t.rules, *t.def
 	t.def.Untraced = t.def.Untraced || now.Untraced
+	if t.then.Carries(t.then.Subject.Column) && (!now.HasSubject() || now.Carries(now.Subject.Column)) {
+		return // it follows from the query that has made these rows
+	}
 	if !now.HasSubject() {
 		if !t.dropped && !slices.Contains(t.columns, t.def.Subject.Column) {
 			t.def.Subject = schema.Subject{}

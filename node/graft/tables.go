@@ -192,6 +192,11 @@ func (p *plan) keep(then, now *schema.Table, later []*schema.Table) {
 	t.def.Name, t.def.Policy = now.Name, now.Policy
 	t.def.Owner, t.def.Private, t.def.Reference = now.Owner, now.Private, now.Reference
 	t.def.Protection = now.Protection
+	t.def.Provenance = then.Provenance // it describes the rows, and goes back in time with them
+	if now.Recorded && !then.IsCopy() {
+		t.def.Origin = then.Origin
+	}
+	t.def.Unknown = then.Unknown || now.Unknown && then.Recorded
 	if successor := definitionNamed(p.newest, then.Name); slices.Contains(later, successor) {
 		t.def.Name, t.older = then.Name, true
 		t.def.Private = t.def.Private || successor.Private

@@ -223,9 +223,8 @@ func (c *change) storeTerms() error {
 	next.Declined = distinct(append(next.Declined, c.leaving(next)...))
 	if !containsAll(c.terms.Declined, next.Declined) {
 		next.Closed = nil
-		for _, t := range c.Snap.DefinitionsIn(c.database()) {
-			_, knowsSources := access.CopiedSource(t)
-			if (!knowsSources && t.HasSubject() || t.Untraced) && !t.Summary {
+		for _, t := range slices.Concat(c.Snap.DefinitionsIn(c.database()), c.Snap.DroppedTables()) {
+			if t.Database == c.database() && !t.Recorded && !access.TellsSources(t) {
 				next.Closed = append(next.Closed, t.ID)
 			}
 		}

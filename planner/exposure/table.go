@@ -60,24 +60,25 @@ func (s *Survey) originsOf(t *schema.Table) (names []string) {
 		}
 	}
 
+	if !slices.ContainsFunc(read, (*schema.Table).IsAboutPeople) {
+		read = []*schema.Table{t}
+	}
 	for _, source := range read {
-		if source.IsAboutPeople() {
-			names = append(names, cmp.Or(source.CopyOf, source.Name))
+		if source.IsAboutPeople() || source == t && (t.Release || protection.HasUnknownOrigin(s.Snap, s.Policy, t)) {
+			for _, original := range protection.Originals(s.Snap, s.Policy, source) {
+				names = append(names, original.Name)
+			}
 		}
 	}
-	switch {
-	case len(names) > 0 || !t.IsAboutPeople() && !t.Release:
-		return names
-	case s.takesFiles(t):
-		return []string{t.Name, cmp.Or(t.CopyOf, t.Name)}
-	}
-	return []string{cmp.Or(t.CopyOf, t.Name)}
+	return names
 }
 
 func (s *Survey) takesFiles(t *schema.Table) bool {
-	source, sole := s.Snap.SoleSource(t.ID, 0)
-	return !catalog.IsComputed(t) && (source != "" || !sole)
+	return protection.HasDeliveries(s.Snap, s.Policy, t)
 }
+
+// UnknownOrigin begins the note on a table for which protection.HasUnknownOrigin holds.
+const UnknownOrigin = "its origin is unknown"
 
 // addRawLines adds the way of those who see the rejected lines of rows that they cannot read in clear.
 func (s *Survey) addRawLines(a account, t *schema.Table) {
@@ -110,9 +111,11 @@ func (s *Survey) addDropped(t *schema.Table) {
 			if s.isClosed(t, p) {
 				continue
 			}
-			r := s.describe(t, p)
-			r.Table, r.Way, r.RightsOf = cmp.Or(t.CopyOf, t.Name), "dropped table", a.name
-			s.add(a, r)
+			for _, original := range protection.Originals(s.Snap, s.Policy, t) {
+				r := s.describe(t, p)
+				r.Table, r.Way, r.RightsOf = original.Name, "dropped table", a.name
+				s.add(a, r)
+			}
 		}
 	}
 }
@@ -131,6 +134,7 @@ func (s *Survey) describe(t *schema.Table, p access.Part) Row {
 		r.note("any column may hold identifiers")
 	}
 
+	isUnknown := protection.HasUnknownOrigin(s.Snap, s.Policy, t)
 	switch {
 	case t.Release:
 		r.Way, r.OptOuts = "release", ignored
@@ -138,11 +142,20 @@ func (s *Survey) describe(t *schema.Table, p access.Part) Row {
 	case t.Summary:
 		r.Way = "summary"
 		s.describeRefresh(t, &r)
-	case t.CopyOf != "" && !s.takesFiles(t) || t.Untraced && !t.HasSubject() || t.Subject.Hashes != "":
+	case t.CopyOf != "" && !s.takesFiles(t) || t.Untraced && !t.HasSubject() || t.Subject.Hashes != "" || isUnknown:
 		r.Way = "copy"
-		if !t.HasSubject() && !p.Closes {
+		if !t.HasSubject() && !p.Closes && !isUnknown {
 			r.note("a stored total, or rows without their patients: it cannot obey opt-outs")
 		}
+	}
+	if isUnknown {
+		r.note(UnknownOrigin + ", so opt-outs and erasures may miss some of its rows")
+	}
+	if t.HasTotals && !t.Summary && p.OptOuts {
+		r.note("its totals of several patients stay as they are")
+	}
+	if t.ViaStudy != "" {
+		r.note("it was made through " + t.ViaStudy)
 	}
 	switch {
 	case p.Closes:
@@ -160,7 +173,7 @@ func (s *Survey) describe(t *schema.Table, p access.Part) Row {
 // describeRefresh handles a materialized view whose rows cannot be hidden one by one.
 func (s *Survey) describeRefresh(t *schema.Table, r *Row) {
 	state, err := summary.Load(s.Snap, t)
-	if err != nil || r.OptOuts != ignored {
+	if err != nil || r.OptOuts != ignored && !t.HasTotals {
 		return
 	}
 	obeysList := func(in summary.Input) bool {

@@ -82,8 +82,14 @@ func not(e expr.Expr) expr.Expr { return &expr.Logic{Op: expr.Not, Operands: []e
 
 func notListed(t *schema.Table, set expr.Expr) expr.Expr {
 	terms := []expr.Expr{not(person.IsListed(person.Identifier(t), person.Source(t), set))}
-	if carried := person.Carried(t, schema.CarriedSubject); carried != nil && !t.Carries(t.Subject.Column) {
-		terms = append(terms, not(person.IsListed(carried, person.Carried(t, schema.CarriedSource), set)))
+	for _, carried := range t.CarriedPatients() {
+		var source expr.Expr
+		if carried.PerSource {
+			source = person.Column(t, carried.Source)
+		}
+		if carried.Identifier != t.Subject.Column {
+			terms = append(terms, not(person.IsListed(person.Column(t, carried.Identifier), source, set)))
+		}
 	}
 	for _, other := range otherPatients(t) {
 		terms = append(terms, not(person.IsListed(other, nil, set)))

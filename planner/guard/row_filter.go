@@ -50,7 +50,13 @@ func (r *Resolver) predicates(c *bind.Conditions, rules []access.RowRule) (list 
 			if m.Not && r.rights.Policy().StudyOf(rule.Policy.Name) != nil { // the hospitals that have declined
 				m.Values = r.twins().With(m.Values...)
 			}
-			terms = append(terms, matchColumn(c.Table, m))
+			term := matchColumn(c.Table, m)
+			if m.OrNull {
+				operand := []expr.Expr{person.Column(c.Table, m.Column.ID)}
+				isNull := &expr.Call{Name: "is null", Operands: operand, Typ: schema.TypeBoolean}
+				term = &expr.Logic{Op: expr.Or, Operands: []expr.Expr{term, isNull}}
+			}
+			terms = append(terms, term)
 		}
 
 		if rule.Policy.Using != "" {

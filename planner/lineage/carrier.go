@@ -6,7 +6,6 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
 )
 
@@ -65,17 +64,8 @@ func (c *carrier) fromLeaf(n logical.Node) logical.Node {
 
 func (c *carrier) throughJoin(n *logical.Join) logical.Node {
 	if left := c.carry(n.Left); left != nil {
-		// The right columns move up by one: with two on the left, column 2 becomes column 3.
-		width, on := len(n.Left.Fields()), n.On
-		if on != nil {
-			on = logical.ReplaceExpr(on, func(e expr.Expr) (expr.Expr, bool) {
-				if column, ok := e.(*expr.Column); ok && column.Index >= width {
-					return logical.ShiftColumns(column, 1), true
-				}
-				return nil, false
-			})
-		}
-		return columnToEnd(n.With(left, n.Right, on), width)
+		width := len(n.Left.Fields())
+		return columnToEnd(n.With(left, n.Right, shiftRight(n.On, width, 1)), width)
 	}
 	if !n.Kind.OutputsRight() {
 		return nil
@@ -84,6 +74,20 @@ func (c *carrier) throughJoin(n *logical.Join) logical.Node {
 		return n.With(n.Left, right, n.On)
 	}
 	return nil
+}
+
+// shiftRight returns the condition of a join, which may be nil, once its left input has gained some columns. With two
+// on the left and one added, column 2 becomes column 3.
+func shiftRight(on expr.Expr, width, added int) expr.Expr {
+	if on == nil {
+		return nil
+	}
+	return logical.ReplaceExpr(on, func(e expr.Expr) (expr.Expr, bool) {
+		if column, ok := e.(*expr.Column); ok && column.Index >= width {
+			return logical.ShiftColumns(column, added), true
+		}
+		return nil, false
+	})
 }
 
 // throughUnion gives up if the rows of any branch are about people whom it cannot name.
@@ -121,20 +125,12 @@ func (c *carrier) throughGroups(n logical.Aggregate) logical.Node {
 		return nil
 	}
 
-	for _, name := range []string{"min", "max"} {
-		call, err := logical.ResolveCall(name, lastColumn(n.Input))
-		if err != nil {
-			panic("BUG: lineage: " + err.Error())
-		}
-		n.Calls = append(slices.Clip(n.Calls), call)
-	}
-	extremes, several := logical.ColumnRefs(&n)[width:], person.Unknown() // as in the total of a ROLLUP
+	n.Calls = append(slices.Clip(n.Calls), extreme("min", lastColumn(n.Input)), extreme("max", lastColumn(n.Input)))
+	ends, several := logical.ColumnRefs(&n)[width:], person.Unknown() // as in the total of a ROLLUP
 	if c.isSource {
 		several = person.Constant(subject.SeveralSources)
 	}
-	differ := &expr.Call{Name: "<>", Operands: extremes, Typ: schema.TypeBoolean}
-	return withColumn(logical.SelectColumns(&n, logical.Ordinals(0, width)),
-		&expr.Case{Whens: []expr.Expr{differ}, Thens: []expr.Expr{several}, Else: extremes[0], Typ: schema.TypeVarchar})
+	return withColumn(logical.SelectColumns(&n, logical.Ordinals(0, width)), choose(compare("<>", ends...), several, ends[0]))
 }
 
 func withColumn(p *logical.Project, e expr.Expr) logical.Node {

@@ -19,6 +19,13 @@ type Cargo struct {
 	Secret  string // of subject.CarriedLabel; without it, only sources are carried
 	// Place returns the ordinal of a carried column in the copy, which it may append. It returns -1 for none.
 	Place func(name string) int
+
+	Totals bool              // carry the patient of a group that has only one
+	IsCode func(Origin) bool // whether a list of a column's values is a total; it may be nil
+	// Finds runs a query, and reports whether it has a row. If it is nil, a patient without a place is not carried.
+	Finds func(logical.Node) (bool, error)
+
+	updated int // the number of a table's columns in the plan of an UPDATE
 }
 
 // Store is Inherit for the rows of a plan in the table's layout. It returns them with what the table carries.
@@ -57,18 +64,22 @@ func (t *Tracer) Store(into *schema.Table, rows logical.Node, cargo Cargo) (logi
 	if isSubject {
 		described = who
 	}
-	needsPerson := isSubject || cargo.OptOuts && (selected.Kind != Identifier || len(selected.Labels) > 0)
+	isNamedOtherwise := selected.Kind != Identifier || len(selected.Labels) > 0
+	needsPerson := isSubject || cargo.OptOuts && isNamedOtherwise || into.Column(schema.CarriedSubject) >= 0
 	carriesPerson := needsPerson && place(schema.CarriedSubject, cargo.personOf, described) != 0
 
 	own := trial.Subject.SourceColumn
 	needsSource := gaps.NoSource && trial.Subject.PerSource && (own == 0 || trial.Carries(own))
+	var source uint32
 	if carriesPerson || needsSource {
-		id := place(schema.CarriedSource, sourceOf, Column{Kind: Source})
-		if id != 0 && needsSource && into.HasSubject() {
-			into.Subject.SourceColumn = id
+		source = place(schema.CarriedSource, sourceOf, Column{Kind: Source})
+		if source != 0 && needsSource && into.HasSubject() {
+			into.Subject.SourceColumn = source
 		}
 	}
-	return rows, t.Inherit(into, columns)
+	gaps = t.Inherit(into, columns)
+	gaps.NoHospital = source == 0 && slices.ContainsFunc(columns, Column.Personal)
+	return rows, gaps
 }
 
 func (c Cargo) personOf(from leaf) expr.Expr {

@@ -3,12 +3,12 @@
 // A [Tracer] describes each column of a plan as a [Column]: whether it is the subject of a table, the source that
 // goes with it, something computed from it, or another fact about one person. [Tracer.Inherit] derives from that the
 // subject of a table that stores the rows, and package release uses it to check what a release counts and shows.
-// [Tracer.Store] also rewrites the plan, so that a copy carries what its query leaves out.
+// [Tracer.Store] also rewrites the plan, so that a copy carries what its query leaves out. [Tracer.StoreGroups] does
+// the same where only the rows can tell whether they stem from one patient, as after DISTINCT or GROUP BY; see
+// strand.go. raft/protection/DESIGN.md has the rules.
 //
-// The analysis reads the statement, never the data. It prevents accidents and is no defence against somebody who may
-// read the rows: conditions carry nothing, so a long CASE can still spell out an identifier.
+// The analysis prevents accidents and is no defence against somebody who may read the rows: conditions carry nothing,
+// so a long CASE can still spell out an identifier.
 //
 // The package has no state and no goroutines.
-//
-// Test it with: make test PKG=./bench/permissions
 package lineage

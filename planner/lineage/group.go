@@ -24,7 +24,8 @@ func (t *Tracer) aggregate(n *logical.Aggregate, in []Column) []Column {
 	return grouped(keys, calls)
 }
 
-// grouped returns the output of a grouping. Its rows are about single people only if a key identifies them.
+// grouped returns the output of a grouping. Its rows are sure to be about single people only if a key identifies them.
+// A weaver finds the other groups that have only one.
 func grouped(keys, calls []Column) []Column {
 	all, out := computedFrom(keys...), slices.Concat(keys, calls)
 	for i, c := range out {
@@ -40,13 +41,13 @@ func grouped(keys, calls []Column) []Column {
 
 func aggregated(spec aggregate.Spec, args []Column) Column {
 	out := computedFrom(args...)
-	switch spec.Name {
-	case "min", "max", "any_value", "arg_min", "arg_max", "mode", "percentile_disc": // these return one of the cells
+	switch {
+	case returnsCell(spec):
 		if args[0].Identifies() {
 			return args[0]
 		}
 		out.Kind = Other
-	case "count", "approx_count_distinct":
+	case spec.Name == "count", spec.Name == "approx_count_distinct":
 		out.Kind = Other
 	default:
 		// The sum of one numeric identifier is that identifier.

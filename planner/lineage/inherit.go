@@ -13,6 +13,10 @@ type Gaps struct {
 	// Patients has the columns that name everybody whom untraced rows are about. It is nil if some are not named.
 	Patients []uint32
 	NoSource bool // it cannot tell which source's person they are about
+
+	NoHospital bool // the rows are about single people, and do not carry their source
+	HasTotals  bool // some rows may be totals of several people
+	Totals     bool // it is for want of a column in such rows that they are untraced
 }
 
 // Inherit updates the traits of a table that receives rows. columns describes them in the order of the table's

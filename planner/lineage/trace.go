@@ -18,6 +18,9 @@ type Tracer struct {
 	Current func(*schema.Table) *schema.Table
 	// Trusted, unless nil, exempts some protected tables from Column.Reveals.
 	Trusted func(*schema.Table) bool
+	// LeavesCarried leaves the tables whose subject is a carried column to StoreGroups, since any of their rows may be
+	// a total.
+	LeavesCarried bool
 
 	traced    map[logical.Node][]Column
 	same      []somebody // a union-find forest of those whose identifiers a condition equates
@@ -94,10 +97,14 @@ type leaf struct {
 func (t *Tracer) table(n logical.Node, table *schema.Table, ids []uint32) []Column {
 	var who []somebody
 	subject := table.Subject
-	if table.HasSubject() || table.Untraced {
+	if t.LeavesCarried && table.Carries(subject.Column) {
+		subject = schema.Subject{}
+	}
+	hasSubject := subject.Column != 0
+	if hasSubject || table.Untraced {
 		who = t.newPerson(subject.PerSource)
 	}
-	if table.HasSubject() {
+	if hasSubject {
 		_, temporary := n.(*logical.Values)
 		t.leaves[n] = leaf{table, who, temporary}
 	}
@@ -120,7 +127,7 @@ func (t *Tracer) table(n logical.Node, table *schema.Table, ids []uint32) []Colu
 			c.Kind, c.of = Source, who
 		case id == schema.VirtualPeriodID:
 			c.Kind = Period
-		case table.Identifies(id), table.Untraced && stored >= 0 && mayHoldIdentifiers(table.Columns[stored].Type):
+		case hasSubject && table.Identifies(id), table.Untraced && stored >= 0 && mayHoldIdentifiers(table.Columns[stored].Type):
 			c.Kind = Derived
 		}
 	}
@@ -262,6 +269,15 @@ func (t *Tracer) covers(others, people []somebody) bool {
 	return !slices.ContainsFunc(people, func(p somebody) bool {
 		return !slices.ContainsFunc(others, func(o somebody) bool { return t.root(o) == t.root(p) })
 	})
+}
+
+// IsAboutOthers reports whether a column of an UPDATE's plan is about anybody but the person of the row that it changes.
+func (t *Tracer) IsAboutOthers(values logical.Node, c Column) bool {
+	changed := values
+	for len(changed.Inputs()) > 0 {
+		changed = changed.Inputs()[0]
+	}
+	return !t.covers(computedFrom(t.Trace(changed)...).about, c.about)
 }
 
 // PerSource reports whether an identifier needs its source to name one person.

@@ -73,18 +73,22 @@ func (r *Refresh) protect() error {
 }
 
 // inheritSubject decides on the subject of a materialized view anew. Its history outlives a change of its query.
-func (r *Refresh) inheritSubject(tree logical.Node) logical.Node {
+func (r *Refresh) inheritSubject(tree logical.Node) (logical.Node, error) {
 	t, was := store.NumberColumns(&r.Table), r.Table.Subject
+	old, exists := r.path.Snap.TableByID(t.ID)
+	wasCarried := exists && old.Carries(was.Column) // such a version stays closed without that column
 	t.Subject, t.SortBy = schema.Subject{}, nil
-	tree, gaps := r.path.InheritSubject(t, tree)
-	r.path.WarnOfErasureGaps(t, gaps)
+	tree, err := r.path.Store(t, tree)
+	if err != nil {
+		return nil, err
+	}
 
 	if t.Subject.Column == was.Column {
 		t.Subject = t.Subject.WithHashLabels(was.HashLabels()...)
-	} else if was.Column != 0 {
+	} else if was.Column != 0 && !wasCarried {
 		t.Untraced = true
 		r.path.WarnOfErasureGaps(t, lineage.Gaps{Untraced: "its earlier versions have another subject column"})
 	}
 	r.Table.Columns, r.Table.Traits = t.Columns, t.Traits
-	return tree
+	return tree, nil
 }

@@ -43,7 +43,9 @@ func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
 	if err := r.protect(); err != nil {
 		return out, err
 	}
-	tree = r.inheritSubject(tree)
+	if tree, err = r.inheritSubject(tree); err != nil {
+		return out, err
+	}
 	if err := r.define(); err != nil {
 		return out, err
 	}

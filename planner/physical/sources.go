@@ -28,7 +28,9 @@ func Sources(n *logical.Scan, snap Snapshot, zone *time.Location, all func() []s
 	found := map[string]bool{}
 	for s := range b.candidates(n) {
 		if left -= len(s.Parts); left < 0 {
-			return slices.DeleteFunc(slices.Clone(all()), func(source string) bool { return b.excludes(n, source) })
+			return slices.DeleteFunc(slices.Clone(all()), func(source string) bool {
+				return Excludes(n, zone, schema.VirtualSourceID, source)
+			})
 		}
 		for i, p := range s.Parts {
 			if !p.Live || found[p.Source] {
@@ -44,12 +46,12 @@ func Sources(n *logical.Scan, snap Snapshot, zone *time.Location, all func() []s
 	return slices.Collect(maps.Keys(found))
 }
 
-// excludes reports whether a scan returns no row of a source, whatever the other columns hold.
-func (b *builder) excludes(n *logical.Scan, source string) bool {
+// Excludes reports whether a scan returns no row that has a source in a column, whatever the other columns hold.
+func Excludes(n *logical.Scan, zone *time.Location, sources uint32, source string) bool {
 	cond, value := scanPredicate(n), schema.TextValue(source)
 	bound := func(column int) (schema.Bound, bool) {
 		id := n.Columns[column]
-		return schema.Bound{Column: id, Exact: true, Min: value, Max: value}, id == schema.VirtualSourceID
+		return schema.Bound{Column: id, Exact: true, Min: value, Max: value}, id == sources
 	}
-	return cond != nil && expr.Prune(cond, b.zone, bound, 1) == expr.None
+	return cond != nil && expr.Prune(cond, zone, bound, 1) == expr.None
 }

@@ -6,7 +6,9 @@
 //	column.go      declare columns, with their defaults and collations
 //	content.go     bind the query and give its rows the table's layout, with all digits and companions
 //	definition.go  number the table and its columns
-//	subject.go     let the table inherit the subject, so that an erasure reaches the copy
+//	subject.go     let the table inherit the subject, so that opt-outs and erasures reach the copy
+//	origin.go      record from which tables, study and hospitals the rows come
+//	update.go      do the same for the values of an UPDATE
 //	private.go     keep a copy of protected data private
 //	parts.go       cut the rows into deliveries, if the table is computed
 //

@@ -24,6 +24,8 @@ type Path struct {
 	Binder *bind.Binder
 	Author string // the ID of the user who gets a private copy
 	DryRun bool
+
+	Temporary bool // the rows go into a temporary table
 }
 
 // Statement is the running statement, under whose deadline, limits and budget the rows are computed.
@@ -32,6 +34,10 @@ type Statement interface {
 	Reads() Reads
 	// HasOlderNode reports whether a node is known not to support format level 4.
 	HasOlderNode() bool
+	// Hospitals lists the sources whose patients the rows of a bound plan may stem from.
+	Hospitals(tree logical.Node) []string
+	// Finds runs a bound plan before the statement writes anything, and reports whether it has a row.
+	Finds(b *bind.Binder, tree logical.Node) (bool, error)
 	// Warn adds a warning, unless the statement has it already.
 	Warn(code, message string)
 	// AfterCommit has the traits of a table's columns stored once the statement has succeeded.

@@ -52,6 +52,7 @@ func (p *Path) gainingReader(from lineage.Origin, t *schema.Table, column uint32
 		reader, _ := policy.ForName(name) // it exists
 		for _, target := range reader.Table(t).Parts {
 			how := target.Masks[column]
+			target.OptOuts = target.OptOuts || source.HoldsProtected() && !own // they will follow the values
 			showsAsMuch := func(part access.Part) bool {
 				sameMask := !part.Hidden[from.Column] && part.Masks[from.Column] == how
 				return (part.ShowsInClear(from.Column) || sameMask) && (own || part.CoversRows(target))
@@ -59,6 +60,7 @@ func (p *Path) gainingReader(from lineage.Origin, t *schema.Table, column uint32
 			switch {
 			case target.Hidden[column] || how.Method == access.MaskNull || target.HasNoRows():
 			case own && showsAsMuch(target):
+			case !own && target.Through == t.Database && p.staysInStudy(source, t):
 			case !own && slices.ContainsFunc(reader.Table(source).Parts, showsAsMuch):
 			case p.Guard.Rights().Can(access.Manage) != nil: // only stewards learn who reads what
 				return "some readers"

@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
 )
@@ -35,41 +36,145 @@ func (p *Path) Tracer() *lineage.Tracer {
 	}
 }
 
-// InheritSubject updates a table, whose columns must have IDs, for the rows of a plan in its layout. It returns them
-// with the columns that the table carries, which it may have appended. ProtectCopy must precede it.
-func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.Node, lineage.Gaps) {
-	if into.OptOutList { // erasures leave its entries, which must go on hiding
-		return rows, lineage.Gaps{}
-	}
-	p.noteOrigin(into)
-	revealing := p.revealingColumns(into, rows)
+func (p *Path) storingTracer() *lineage.Tracer {
+	t := p.Tracer()
+	t.LeavesCarried = true
+	return t
+}
 
+// Store updates a table, whose columns must have IDs, for the rows of a plan in its layout. It returns them with the
+// columns that the table carries, which it may have appended. ProtectCopy must precede it.
+func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error) {
+	if into.OptOutList { // erasures leave its entries, which must go on hiding
+		return rows, nil
+	}
+	before := *into
+	revealing := p.revealingColumns(into, rows)
+	stored, gaps := p.InheritSubject(into, rows)
+
+	isUnnamed := gaps.Untraced != "" && into.PatientColumns() == nil
+	stored, groups, err := p.storingTracer().StoreGroups(into, stored, p.cargo(into), gaps)
+	if err != nil {
+		return nil, err
+	}
+	if groups.Untraced != "" {
+		into.Untraced, isUnnamed = true, true
+		into.SetPatientColumns(nil)
+		gaps.Untraced, gaps.Totals = groups.Untraced, groups.Totals
+	}
+	gaps.HasTotals = groups.HasTotals
+	if err := p.checkTraceable(into, &before, gaps, isUnnamed); err != nil {
+		return nil, err
+	}
+
+	p.protect(into, revealing)
+	p.recordProvenance(into, &before, rows)
+	p.noteCarried(into, &before, gaps)
+	if !p.Temporary { // a stored copy of it warns
+		p.WarnOfErasureGaps(into, gaps)
+	}
+	return stored, nil
+}
+
+// InheritSubject is the part of Store that follows from the statement alone. It runs no query, and warns of nothing.
+func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.Node, lineage.Gaps) {
+	p.noteOriginals(into)
+	wasFollowed := !into.Untraced || into.Summary || into.PatientColumns() != nil
+	rows, gaps := p.storingTracer().Store(into, rows, p.cargo(into))
+	if gaps.Untraced != "" {
+		var followed []uint32
+		if wasFollowed && gaps.Patients != nil && p.mustObey(into) && p.Snap.Has(catalog.CapPatientColumns) {
+			followed = append(into.PatientColumns(), gaps.Patients...)
+		}
+		into.SetPatientColumns(followed)
+	}
+	return rows, gaps
+}
+
+// mustObey reports whether opt-outs must reach the rows that a table gets.
+func (p *Path) mustObey(into *schema.Table) bool {
+	return into.FromProtected || p.readsProtected() && p.Snap.Has(catalog.CapCarriedSubjects)
+}
+
+func (p *Path) cargo(into *schema.Table) lineage.Cargo {
 	// An earlier release shows carried columns, so it must never meet a person whom the query did not select.
 	unreadable := func(t *schema.Table) bool {
 		a := p.Guard.Access(t)
 		concealed := a.Hidden[t.Subject.Column] || a.Masks[t.Subject.Column] != nil
 		return concealed && p.Snap.Has(catalog.CapCarriedSubjects)
 	}
-	wasFollowed := !into.Untraced || into.Summary || into.PatientColumns() != nil
-	rows, gaps := p.Tracer().Store(into, rows, lineage.Cargo{
-		Wanted:  func(t *schema.Table) bool { return into.FromProtected || unreadable(t) },
-		OptOuts: into.FromProtected, Secret: p.policy().HashKey(subject.CarriedLabel),
+	obeys := p.mustObey(into)
+	c := lineage.Cargo{
+		Wanted:  func(t *schema.Table) bool { return obeys || unreadable(t) },
+		OptOuts: obeys, Secret: p.policy().HashKey(subject.CarriedLabel),
 		Place: func(name string) int { return p.placeCarried(into, name) },
-	})
-	if gaps.Untraced != "" {
-		var followed []uint32
-		if wasFollowed && gaps.Patients != nil && into.FromProtected && p.Snap.Has(catalog.CapPatientColumns) {
-			followed = append(into.PatientColumns(), gaps.Patients...)
-		}
-		into.SetPatientColumns(followed)
+		// A node of release 0.5 would take the columns away again at its next refresh of a materialized view.
+		Totals: !into.Summary || p.hasProvenance(),
+		IsCode: p.isCode,
 	}
+	if !into.Summary && !p.DryRun { // each wish starts a refresh, which mends the rest
+		c.Finds = func(probe logical.Node) (bool, error) { return p.Finds(p.Binder, probe) }
+	}
+	return c
+}
 
-	// Whoever is granted a copy of identifiers in clear gets pseudonyms, as from the table itself.
+// isCode reports whether a column has sources, periods, or the tests or units of a measure.
+func (p *Path) isCode(o lineage.Origin) bool {
+	if o.Column == schema.VirtualSourceID || o.Column == schema.VirtualPeriodID {
+		return true
+	}
+	m, declared := measure.Of(p.Snap, o.Table)
+	return declared && slices.Contains([]string{m.Test, m.Unit, m.Name}, logical.ColumnField(o.Table, o.Column).Name)
+}
+
+// HasPatients reports whether some row of a plan stems from a single patient. It may have to run the plan.
+func (p *Path) HasPatients(rows logical.Node) (bool, error) {
+	return p.storingTracer().HasPatients(rows, p.cargo(&schema.Table{}))
+}
+
+// protect gives whoever is granted a copy of identifiers in clear pseudonyms, as the table itself does.
+func (p *Path) protect(into *schema.Table, revealing []schema.Column) {
 	inClear := len(revealing) > 0 || !into.Subject.IsPseudonymous()
 	isPrivateCopy := into.FromProtected && into.Private && into.HasSubject()
 	into.SetProtected(isPrivateCopy && inClear || into.Protected && !into.Summary)
 	p.withhold(into, revealing)
-	return rows, gaps
+}
+
+// noteCarried records what the carried columns of a table mean after a write.
+func (p *Path) noteCarried(into, before *schema.Table, gaps lineage.Gaps) {
+	if !p.hasProvenance() {
+		return
+	}
+	into.HasTotals = into.HasTotals || gaps.HasTotals && into.HasSubject()
+	if into.Summary { // a refresh writes every row anew
+		return
+	}
+	_, existed := p.Snap.TableByID(into.ID)
+	lackedSources := existed && before.IsCopy() && before.HasSubject() && !before.CarriesSources
+	into.CarriesSources = into.Column(schema.CarriedSource) >= 0 && !lackedSources && !gaps.NoHospital
+}
+
+// checkTraceable refuses a write after which an opt-out could only close a table that must stay open: one with the
+// hospitals' deliveries, or one of totals. isUnnamed says that the write brings patients whom no column names.
+func (p *Path) checkTraceable(into, before *schema.Table, gaps lineage.Gaps, isUnnamed bool) error {
+	beginsToClose := into.HasUnnamedPatients() && !before.HasUnnamedPatients()
+	if p.Temporary || !beginsToClose && (!isUnnamed || !p.readsProtected()) {
+		return nil
+	}
+	why := cmp.Or(gaps.Untraced, "it is marked as untraced")
+	refusal := errs.New(errs.Conflict, protection.CodeWouldClose,
+		"an opt-out could not follow these values into %s: %s; nothing was changed", into.Name, why)
+	switch {
+	case p.hasDeliveries(into):
+		return refusal.WithHint("a table with the hospitals' files is never closed, so store the values in another " +
+			"table; or take each from a row of the same patient, matched by _subject")
+	case gaps.Totals && !p.hasProvenance():
+		return refusal.WithHint("have an operator run assay cluster upgrade, after which a row can have several " +
+			"patients; or store each group in a table of its own")
+	case gaps.Totals:
+		return refusal.WithHint("store the values in a new table, or in several")
+	}
+	return nil
 }
 
 // revealingColumns returns those into which a plan puts the identifiers of a protected table in clear.
@@ -93,23 +198,6 @@ func (p *Path) withhold(into *schema.Table, revealing []schema.Column) {
 	}
 }
 
-// noteOrigin records from which people a table has its rows, even if they are totals.
-func (p *Path) noteOrigin(into *schema.Table) {
-	for _, read := range p.Reads().Tables {
-		t, ok := p.Guard.Today().LastDefinition(read.Table.ID)
-		if !ok || !t.IsAboutPeople() || !p.Snap.Has(catalog.CapCarriedSubjects) {
-			continue
-		}
-		into.WasNumeric = into.WasNumeric || t.Protected && t.LostZeros()
-		if into.ID != 0 && strings.EqualFold(t.Name, into.Name) { // it is rebuilt from itself
-			into.CopyOf, into.FromProtected = cmp.Or(into.CopyOf, t.CopyOf), into.FromProtected || t.FromProtected
-			continue
-		}
-		into.CopyOf = cmp.Or(into.CopyOf, t.CopyOf, t.Name)
-		into.FromProtected = into.FromProtected || t.HoldsProtected()
-	}
-}
-
 // placeCarried implements lineage.Cargo.Place.
 func (p *Path) placeCarried(into *schema.Table, name string) int {
 	if at := into.Column(name); at >= 0 {
@@ -122,9 +210,11 @@ func (p *Path) placeCarried(into *schema.Table, name string) int {
 		return at
 	}
 	// A table that takes the hospitals' files keeps its columns, as does a view that an earlier release may refresh.
-	source, sole := p.Snap.SoleSource(into.ID, 0)
-	takesFiles := !into.Summary && (source != "" || !sole)
-	if into.Summary && !p.Snap.Has(catalog.CapCarriedSubjects) || takesFiles || len(into.Columns) >= schema.MaxColumns {
+	if into.Summary && !p.Snap.Has(catalog.CapCarriedSubjects) || p.hasDeliveries(into) {
+		return -1
+	}
+	isFurther := name != schema.CarriedSubject && name != schema.CarriedSource
+	if isFurther && !p.hasProvenance() || len(into.Columns) >= schema.MaxColumns {
 		return -1
 	}
 	if p.HasOlderNode() { // it would show the column, and expect a value for it in each INSERT
@@ -154,26 +244,4 @@ func (p *Path) WarnOfErasureGaps(into *schema.Table, gaps lineage.Gaps) {
 			"these are, because identifiers differ by source and %s does not record it; copy _source too, into a new "+
 			"table or the column of PER SOURCE (column)", into.Name))
 	}
-}
-
-// TraceAssignments marks a table in which UPDATE moves identifiers out of an erasure's sight. values has a column for
-// each of the assigned ones. An administrator may correct the subject column, as with TRIM. So may a steward in a
-// protected table that is no copy, since opt-outs and erasures follow the new numbers.
-func (p *Path) TraceAssignments(t *schema.Table, values logical.Node, assigned []*schema.Column) lineage.Gaps {
-	rights := p.Guard.Rights()
-	keepsOriginal := t.Protected && !t.FromProtected && rights.Can(access.Manage) == nil
-	mayCorrect := keepsOriginal || rights.Can(access.Administer) == nil
-	for i, c := range p.Tracer().Trace(values)[:len(assigned)] {
-		if c.Identifies() || slices.Contains(t.PatientColumns(), assigned[i].ID) {
-			t.SetPatientColumns(nil)
-		}
-		switch isSubject := t.Identifies(assigned[i].ID); {
-		case isSubject && c.Kind == lineage.Identifier:
-			t.Subject = t.Subject.WithHashLabels(c.Labels...)
-		case c.Identifies() && (!isSubject || !mayCorrect) && !t.Untraced:
-			t.Untraced = true
-			return lineage.Gaps{Untraced: fmt.Sprintf("column %q is computed from identifiers", assigned[i].Name)}
-		}
-	}
-	return lineage.Gaps{}
 }

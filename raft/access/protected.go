@@ -72,6 +72,11 @@ func (b *partBuilder) applyProtection() error {
 	}
 
 	t := b.table.WithSubjectOf(today)
+	if !t.HasSubject() && !masks && today.Carries(today.Subject.Column) {
+		// The version is from before the first row of a single patient, so only its own traits can close it.
+		b.part.OptOuts = false
+		return nil
+	}
 	if !t.HasSubject() {
 		return denied("table %q is protected, and does not say which column identifies its patients", t.Name).
 			WithHint("a steward can name it with ALTER TABLE %s SET SUBJECT (column)", sqlName(today))

@@ -54,6 +54,7 @@ type Match struct {
 	Column schema.Column
 	Not    bool
 	Values []string
+	OrNull bool `json:",omitempty"` // a row without a value passes too
 }
 
 // Predicate returns the conditions as SQL.
@@ -204,7 +205,7 @@ func (b *partBuilder) rowRule(p *RowPolicy) (RowRule, error) {
 		if c.Attribute != "" {
 			c.Values = attributes[c.Attribute]
 		}
-		rule.Matches = append(rule.Matches, Match{column, c.Not, c.Values})
+		rule.Matches = append(rule.Matches, Match{Column: column, Not: c.Not, Values: c.Values})
 	}
 
 	if b.explain && p.Restrictive {

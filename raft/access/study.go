@@ -10,7 +10,6 @@ import (
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/subject"
 )
 
 // StudyTerms make a role that of an approved study. Like the switch of a protected table they imply rules, and store
@@ -34,7 +33,8 @@ type StudyTerms struct {
 	// StrictWarnings is Limits.StrictWarnings for the statements that read through the study.
 	StrictWarnings bool `json:"strict_warnings,omitempty"`
 
-	// Closed lists the study's tables that may have rows of a source which has declined, and cannot tell which.
+	// Closed stands in for the hospitals of the tables that have not recorded them, below catalog.CapProvenance. It
+	// lists those that were there when a source last declined, and that cannot tell whose each row is.
 	Closed []uint32 `json:"closed,omitempty"`
 	// Extracts has the number of rows with which each table of an extract was kept, by its ID.
 	Extracts map[uint32]int64 `json:"extracts,omitempty"`
@@ -188,62 +188,6 @@ func (b *partBuilder) restrict(rule RowRule) {
 		b.because("rows", "only if "+rule.predicate(), "STUDY %s", rule.Policy.Name)
 	}
 }
-
-// applyNarrowing keeps a study's own tables within what is approved today, for those who obey opt-outs.
-func (b *partBuilder) applyNarrowing() error {
-	today := b.current()
-	role := b.policy.StudyOf(today.Database)
-	hasPatients := today.FromProtected && !today.Release
-	if role == nil || !hasPatients || !b.obeysOptOuts() {
-		return nil
-	}
-	switch {
-	case hasEnded(role.Study.End, b.at): // the table may be granted to outsiders
-		return ErrStudyEnded(fmt.Sprintf("table %q", today.Name), role.Study.Ref())
-	case b.policy.IsOutgrown(today):
-		return errs.New(errs.Denied, "study-narrowed",
-			"table %q is closed, because it may contain more than its study has been narrowed to", today.Name).
-			WithHint("drop it and make it again, or have the wider study approved again")
-	case IsKeptByStudy(today) && b.table.Column(CopiedPeriodColumn) >= 0:
-		periods := role.Study.periodCondition(CopiedPeriodColumn)
-		b.restrict(RowRule{Policy: &RowPolicy{Name: role.Name, Restrictive: true, Using: periods}})
-	}
-	return nil
-}
-
-// applyRefusals takes the hospitals that have declined out of a study's own tables, for those who obey opt-outs.
-func (b *partBuilder) applyRefusals() error {
-	today := b.current()
-	role := b.policy.StudyOf(today.Database)
-	if role == nil || len(role.Study.Declined) == 0 || !today.FromProtected || !b.obeysOptOuts() {
-		return nil
-	}
-	if slices.Contains(role.Study.Closed, today.ID) {
-		return denied("a hospital has left since table %q was made, which cannot leave its rows out", today.Name).
-			WithHint("drop the table and make it again")
-	}
-	if source, ok := CopiedSource(b.table); ok {
-		sources := union(role.Study.Declined, []string{subject.SeveralSources})
-		declined := Match{Column: source, Not: true, Values: sources}
-		b.restrict(RowRule{Policy: &RowPolicy{Name: role.Name, Restrictive: true}, Matches: []Match{declined}})
-	}
-	return nil
-}
-
-// CopiedSource returns the column in which a copy has the hospital of each row.
-func CopiedSource(t *schema.Table) (schema.Column, bool) {
-	at := t.Column(schema.CarriedSource)
-	if own := t.Column(CopiedSourceColumn); own >= 0 && IsKeptByStudy(t) { // elsewhere, members can rewrite it
-		at = own
-	}
-	if at < 0 {
-		return schema.Column{}, false
-	}
-	return t.Columns[at], true
-}
-
-// IsKeptByStudy reports whether a table in a study's database is its cohort or in an extract, and no member's.
-func IsKeptByStudy(t *schema.Table) bool { return t.Private && t.Owner == "" }
 
 // IsCohortList reports whether a table lists the patients of a study. Lists of tables leave it out.
 func (p *Policy) IsCohortList(t *schema.Table) bool {

@@ -145,7 +145,8 @@ func tableRules(snap *catalog.Snapshot, t *schema.Table) map[ruleKey]string {
 
 	if t.Private || t.Reference || t.Definer || t.HasSubject() || t.Untraced || t.Release || t.Protected {
 		traits := t.Traits
-		traits.Held = schema.Held{} // a refresh changes no rule
+		traits.Held = schema.Held{} // a refresh changes no rule, and neither do more rows
+		traits.Provenance = schema.Provenance{}
 		rules[ruleKey{t.Noun(), t.Name}] = ruleText(marshal(struct {
 			ID   uint32       `json:"id"`
 			View *schema.View `json:"view,omitempty"`

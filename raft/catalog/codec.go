@@ -53,7 +53,11 @@ func Encode(c Command) []byte {
 
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
-	if recordsStudy(c) {
+	stored := storedDefinition(c)
+	if stored != nil && (stored.Provenance != schema.Provenance{}) {
+		return byte(CapProvenance.Level().CommandVersion())
+	}
+	if stored != nil && stored.Study != "" {
 		return byte(CapStudyContext.Level().CommandVersion())
 	}
 	if t := definitionIn(c); t != nil && slices.ContainsFunc(t.Columns, schema.Column.HasTraits) {
@@ -136,6 +140,17 @@ func definitionIn(c Command) *schema.Table {
 	return nil
 }
 
+// storedDefinition is definitionIn that also looks into replacements and refreshes.
+func storedDefinition(c Command) *schema.Table {
+	switch c := c.(type) {
+	case *ReplaceTable:
+		return c.Commit.Table
+	case *RefreshSummary:
+		return &c.Table
+	}
+	return definitionIn(c)
+}
+
 func tableNeedsV2(t *schema.Table) bool { return t.Policy != schema.Policy{} || t.IsAttached() }
 
 // Decode parses a command. Its memory use is proportional to len(b), even for malformed input. For an intact command of
@@ -171,13 +186,4 @@ func Decode(b []byte) (Command, error) {
 
 func errCorruptCommand(err error) error {
 	return errs.New(errs.Corrupt, "corrupt-command", "catalog command cannot be read: %w", err)
-}
-
-// recordsStudy reports whether a command defines a view or release with a study.
-func recordsStudy(c Command) bool {
-	t := definitionIn(c)
-	if refresh, ok := c.(*RefreshSummary); ok {
-		t = &refresh.Table
-	}
-	return t != nil && t.Study != ""
 }

@@ -153,6 +153,12 @@ const (
 	CapStudyJobs = Capability(LevelFive)
 )
 
+// The capabilities of LevelSix.
+const (
+	// CapProvenance allows copies that record their originals and hospitals, and that carry several patients in a row.
+	CapProvenance = Capability(LevelSix)
+)
+
 // Level returns the lowest level that has the capability.
 func (c Capability) Level() Level { return Level(c) }
 

@@ -10,13 +10,7 @@ import (
 
 // setsProtection reports whether a command has a definition that needs LevelKinds.
 func setsProtection(c Command) bool {
-	t := definitionIn(c)
-	switch c := c.(type) {
-	case *ReplaceTable:
-		t = c.Commit.Table
-	case *RefreshSummary:
-		t = &c.Table
-	}
+	t := storedDefinition(c)
 	return t != nil && (t.Protection != schema.Protection{} || t.HasKey())
 }
 

@@ -132,6 +132,14 @@ func (l *List) Len() int {
 	return len(l.entries)
 }
 
+// Checksum tells lists apart, whatever the order of their entries.
+func (l *List) Checksum() (sum uint64) {
+	for _, e := range l.entries {
+		sum += uint64(e.Tag)
+	}
+	return sum
+}
+
 // wireList is a List on its way to another node.
 type wireList struct {
 	Key     []byte  `json:"key"`

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// The records of catalog.ErasedKind are the key, and each job's entries under NUMBER/CHUNK.
+// The records of catalog.ErasedKind are the key, each job's entries under NUMBER/CHUNK, and those of links.go.
 const (
 	JobKind      = catalog.ErasureKind
 	progressKind = catalog.ErasureProgressKind
@@ -34,6 +35,9 @@ type Job struct {
 	UnknownSources int `json:"unknown_sources,omitempty"`
 	// SparedTwins is that of the Request.
 	SparedTwins []string `json:"spared_twins,omitempty"`
+	// OthersLocated says that Report.OthersIn is set, and OthersUnknown that the search for other numbers has failed.
+	OthersLocated bool `json:"others_located,omitempty"`
+	OthersUnknown bool `json:"others_unknown,omitempty"`
 	// Renumbered has the IDs of the tables in which an erased result has had another patient number.
 	Renumbered []uint32 `json:"renumbered,omitempty"`
 	// Unpaired counts, by table, the earlier rows that may be versions of erased results or of other people's.
@@ -160,7 +164,10 @@ func (r *Request) Submit(snap *catalog.Snapshot, j *Job) *catalog.WriteRecords {
 		Put:      []catalog.Record{j.record(), {Kind: kind, Name: keyName, Body: string(r.List.key)}},
 		Versions: []catalog.KindVersion{{Kind: kind, Version: snap.Records(kind).Version()}},
 	}
-	cmd.Put = append(cmd.Put, r.List.Records(j.Number, 0)...)
+	cmd.Put = slices.Concat(cmd.Put, r.List.Records(j.Number, 0), sparedRecords(j.Number, r.Spared))
+	for _, name := range slices.Sorted(maps.Keys(r.links)) {
+		cmd.Put = append(cmd.Put, catalog.Record{Kind: kind, Name: name, Body: r.links[name]})
+	}
 	return cmd
 }
 

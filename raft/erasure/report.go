@@ -15,6 +15,15 @@ type Subject struct {
 	Source     string `json:"source,omitempty"` // required if any table has its subject PER SOURCE
 	// Twins confirms that the identifier means the same person in the sources that differ only in case or blanks.
 	Twins bool `json:"twins,omitempty"`
+	// OtherNumbers also erases the numbers from which, or to which, all rows of this one have moved.
+	OtherNumbers bool `json:"other_numbers,omitempty"`
+}
+
+// OtherNumber is a number that a subject has had before or since.
+type OtherNumber struct {
+	Position int `json:"position"` // of the subject in the request, from 1
+	Number
+	Erased bool `json:"erased"` // the request includes it
 }
 
 // State is how far an erasure has come.
@@ -28,7 +37,7 @@ const (
 	Done    State = "done"    // every place is done or beyond reach
 )
 
-// Report is the account of an erasure. It holds no identifier.
+// Report is the account of an erasure. Only that of a dry run, which is never stored, holds identifiers.
 type Report struct {
 	// KeepsHistory says that the earlier versions of Tables stay readable, without the people.
 	KeepsHistory bool `json:"keeps_history,omitempty"`
@@ -46,6 +55,13 @@ type Report struct {
 
 	// NobodyMatched says that the search is over, and has found none of the people anywhere.
 	NobodyMatched bool `json:"nobody_matched,omitempty"`
+
+	// OtherNumbers names the subjects' other numbers. Only a dry run sets it.
+	OtherNumbers []OtherNumber `json:"other_numbers,omitempty"`
+	OthersErased int           `json:"other_numbers_erased,omitempty"`
+	OthersRemain int           `json:"other_numbers_remaining,omitempty"`
+	// OthersIn names the tables that have rows under the remaining numbers, once they have been searched.
+	OthersIn []string `json:"other_numbers_in,omitempty"`
 }
 
 // Table counts what an erasure removes from one table.

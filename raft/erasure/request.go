@@ -27,10 +27,16 @@ func Tables(snap *catalog.Snapshot) []*schema.Table {
 // Request is a validated set of people, without their identifiers.
 type Request struct {
 	List   *List
+	Spared *List    // the patients' other numbers that stay, or nil
 	Labels []string // of the HASH masks whose pseudonyms the list has
 
 	UnknownSources int      // subjects whose source may be misspelt
 	SparedTwins    []string // twins of the subjects' sources that the request does not cover
+
+	links         map[string]string // bodies by name
+	policy        *access.Policy
+	hasher        *List
+	shared, mixed bool // some tables share their numbers among sources, and some do not
 }
 
 // NewRequest hashes the subjects in each form in which a table may hold them. Its errors quote none.
@@ -41,22 +47,42 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 	}
 
 	r := &Request{Labels: hashLabels(tables, policy), UnknownSources: unknownSources(snap, tables, subjects)}
-	shared := slices.ContainsFunc(tables, func(t *schema.Table) bool { return !t.Subject.PerSource })
-	mixed := slices.ContainsFunc(tables, func(t *schema.Table) bool { return t.Subject.PerSource })
+	r.shared = slices.ContainsFunc(tables, func(t *schema.Table) bool { return !t.Subject.PerSource })
+	r.mixed = slices.ContainsFunc(tables, func(t *schema.Table) bool { return t.Subject.PerSource })
+	r.policy, r.hasher = policy, newList(keyOf(snap), nil)
+	r.hasher.probes = InPlace(snap)
+	r.List = newList(r.hasher.key, r.entriesOf(r.spellOut(sources.TwinsIn(snap), subjects)))
+	return r, nil
+}
 
-	hasher := newList(keyOf(snap), nil)
-	hasher.probes = InPlace(snap)
-	var entries []Entry
-	for _, s := range r.spellOut(sources.TwinsIn(snap), subjects) {
+// AddOtherNumbers puts each of some numbers on List or on Spared.
+func (r *Request) AddOtherNumbers(others []OtherNumber) {
+	var erased, spared []requested
+	for _, o := range others {
+		one := requested{Subject{Identifier: o.Identifier, Source: o.Source}, o.Position}
+		if o.Erased {
+			erased = append(erased, one)
+		} else {
+			spared = append(spared, one)
+		}
+	}
+	r.List = newList(r.hasher.key, append(r.List.entries, r.entriesOf(erased)...))
+	if len(spared) > 0 {
+		r.Spared = newList(r.hasher.key, r.entriesOf(spared))
+	}
+}
+
+func (r *Request) entriesOf(subjects []requested) (entries []Entry) {
+	for _, s := range subjects {
 		source := s.Source
 		add := func(text string, number bool) {
-			if shared {
-				e := Entry{Widened: mixed, Confined: source != "", Number: number, Position: s.position}
-				entries = append(entries, hasher.hashed(e, text))
+			if r.shared {
+				e := Entry{Widened: r.mixed, Confined: source != "", Number: number, Position: s.position}
+				entries = append(entries, r.hasher.hashed(e, text))
 			}
 			if source != "" {
 				e := Entry{Source: source, Number: number, Position: s.position}
-				entries = append(entries, hasher.hashed(e, text))
+				entries = append(entries, r.hasher.hashed(e, text))
 			}
 		}
 
@@ -66,16 +92,15 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 			add(number, true)
 		}
 		for _, label := range r.Labels {
-			secret := policy.HashKey(label)
+			secret := r.policy.HashKey(label)
 			add(subject.Under(label, secret, text), false)
 			if source != "" {
 				key := subject.Under(label, secret, subject.Key(source, text))
-				entries = append(entries, hasher.hashed(Entry{Keyed: true, Position: s.position}, key))
+				entries = append(entries, r.hasher.hashed(Entry{Keyed: true, Position: s.position}, key))
 			}
 		}
 	}
-	r.List = newList(hasher.key, entries)
-	return r, nil
+	return entries
 }
 
 // requested is a subject under one code of its source.
@@ -171,6 +196,9 @@ func hashLabels(tables []*schema.Table, policy *access.Policy) (labels []string)
 		labels = append(labels, t.Subject.HashLabels()...)
 		if t.Protected {
 			labels = append(labels, subject.ProtectedLabel)
+		}
+		if len(t.CarriedPatients()) > 0 {
+			labels = append(labels, subject.CarriedLabel)
 		}
 	}
 	labels = append(labels, policy.HashLabels()...) // a study may load an extract that it has downloaded

@@ -34,8 +34,9 @@ func CopiedAt(snap *catalog.Snapshot, t *schema.Table, at uint64) (index uint64,
 	return index, began
 }
 
-// CheckOpen refuses a copy with unnamed patients, one of whom may have opted out or been erased. It does not look at
-// who: the table cannot tell, and its closing must not either. at is the version that is read, or 0.
+// CheckOpen refuses a copy with unnamed patients once any patient may have opted out or been erased since it was made.
+// The copy cannot tell whether it holds that patient, and closing it only if it did would tell its readers. at is the
+// version that is read, or 0.
 func CheckOpen(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, at uint64) error {
 	index, began := CopiedAt(snap, t, at)
 	if index == 0 {
@@ -51,7 +52,7 @@ func CheckOpen(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, a
 		if hasOptOutsSince(snap, index, began) {
 			return closed("wait for its refresh, or run REFRESH MATERIALIZED VIEW")
 		}
-	case wasMadeByKeeper(policy, t) && hasOptOutsSince(snap, 0, 0):
+	case mayHaveOptedOut(policy, t) && hasOptOutsSince(snap, 0, 0):
 		return closed("its maker reads those who have opted out; share a view or a materialized view instead")
 	case erasure.ChangedAt(snap) > index, hasOptOutsSince(snap, index, began):
 		return closed("drop the table and make it again")
@@ -91,15 +92,24 @@ func beforeDeletes(snap *catalog.Snapshot, d *catalog.Delivery) *catalog.Deliver
 	}
 }
 
-// wasMadeByKeeper reports whether a copy may have been made by somebody from whom opt-outs hide nothing.
-func wasMadeByKeeper(policy *access.Policy, t *schema.Table) bool {
+// mayHaveOptedOut reports whether a copy may hold patients who had opted out before it was made. That is so if its maker
+// reads past the opt-out list, as a steward or a hospital does.
+func mayHaveOptedOut(policy *access.Policy, t *schema.Table) bool {
+	// A protected copy has identifiers in clear, which only such a maker sees.
+	if t.Protected {
+		return true
+	}
+
+	// Whoever reads through a study or gets pseudonyms obeys the list. A copy that shows more than the study is private.
 	isMask := func(label string) bool { return label != subject.CarriedLabel && label != subject.KeyLabel }
 	isOfStudy := policy.StudyOf(t.Database) != nil && !t.Private
-	if !t.Protected && (isOfStudy || slices.ContainsFunc(t.Subject.HashLabels(), isMask)) {
+	if isOfStudy || slices.ContainsFunc(t.Subject.HashLabels(), isMask) {
 		return false
 	}
+
+	// Otherwise the owner's rights decide. A table without an owner may be anybody's work.
 	owner, ok := policy.UserByID(t.Owner)
-	if !ok || t.Protected {
+	if !ok {
 		return true
 	}
 	rights := policy.For(owner.Principal())

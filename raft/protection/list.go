@@ -47,9 +47,11 @@ func UseIn(snap *catalog.Snapshot, rule *access.RowPolicy, classify access.ListC
 func useUnder(
 	snap *catalog.Snapshot, rules []*access.RowPolicy, classify access.ListClassifier, list *schema.Table,
 ) (use ListUse, isList bool) {
-	use.Identifier = list.Subject.Column
-	if list.Subject.PerSource {
-		use.Source = list.Subject.SourceID()
+	if !list.Carries(list.Subject.Column) { // no policy can read that
+		use.Identifier = list.Subject.Column
+		if list.Subject.PerSource {
+			use.Source = list.Subject.SourceID()
+		}
 	}
 	if list.OptOutList {
 		use.Identifier, use.Source = columnID(list, schema.OptOutIdentifier), columnID(list, schema.OptOutSource)

@@ -71,13 +71,16 @@ func ReachCopies(ctx context.Context, store *access.Store, t *schema.Table) (rea
 		hasItsLabel := func(m *access.Mask) bool {
 			return c.CopyOf == "" && m.Method == access.MaskHash && slices.Contains(c.Subject.HashLabels(), m.Label)
 		}
-		isCopy := slices.Contains(names, c.CopyOf) || slices.ContainsFunc(masks, hasItsLabel)
+		isOriginal := func(o schema.Original) bool { return o.ID == t.ID || slices.Contains(names, o.Name) }
+		isCopy := slices.ContainsFunc(c.OriginalTables(), isOriginal) || slices.ContainsFunc(masks, hasItsLabel)
 		if !isCopy || c.ID == t.ID || c.HoldsProtected() || catalog.IsComputed(c) {
 			continue
 		}
 
 		put := &catalog.PutTable{Table: *c, Expect: c.Version, At: time.Now().UnixMicro()}
 		put.Table.CopyOf, put.Table.FromProtected = t.Name, true
+		// Nothing was carried through the groups of a table that was not protected.
+		put.Table.Unknown = c.Unknown || c.Recorded && !c.HasSubject() && !c.Untraced
 		if _, err := store.Catalog().Propose(ctx, put); err != nil {
 			return reached, err
 		}

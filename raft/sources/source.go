@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/storedjson"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Kind is the kind of catalog record that stores a Source, under its code.
@@ -50,7 +51,7 @@ func (s *Source) Check() error {
 		return ErrBad("%.80q has %d contacts; %d are allowed", s.Code, len(s.Contacts), MaxContacts)
 	}
 	for _, other := range s.DistinctFrom {
-		isTwin := other != s.Code && twinKey(other) == twinKey(s.Code)
+		isTwin := other != s.Code && subject.FoldSource(other) == subject.FoldSource(s.Code)
 		if !isTwin || other != strings.TrimSpace(other) {
 			return ErrBad("distinct_from takes codes that differ from %.80q only in case or inner blanks", s.Code)
 		}

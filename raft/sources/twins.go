@@ -4,29 +4,20 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Twins are codes that differ only in case or blanks, such as H1 and "h 1". They count as one hospital for its
 // patients' wishes, unless an administrator has declared them distinct. A value holds all known codes, and is
 // immutable. The zero value knows none.
 type Twins struct {
-	groups   map[string][]string // the known codes by twinKey, sorted
+	groups   map[string][]string // the known codes by subject.FoldSource, sorted
 	distinct map[[2]string]bool  // in both orders
-}
-
-func twinKey(code string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) { // Cf has the blanks without width
-			return -1
-		}
-		return unicode.ToLower(unicode.ToUpper(r))
-	}, code)
 }
 
 // NewTwins takes the codes that have delivered, and the list of hospitals.
@@ -43,7 +34,7 @@ func NewTwins(delivered []string, listed []Source) *Twins {
 
 	slices.Sort(codes)
 	for _, code := range slices.Compact(codes) {
-		if key := twinKey(code); key != "" {
+		if key := subject.FoldSource(code); key != "" {
 			t.groups[key] = append(t.groups[key], code)
 		}
 	}
@@ -53,12 +44,12 @@ func NewTwins(delivered []string, listed []Source) *Twins {
 // Are reports whether two codes, known or not, are twins.
 func (t *Twins) Are(a, b string) bool {
 	isDistinct := t.distinct[[2]string{strings.TrimSpace(a), strings.TrimSpace(b)}]
-	return a != b && !isDistinct && t.groups != nil && twinKey(a) == twinKey(b)
+	return a != b && !isDistinct && t.groups != nil && subject.FoldSource(a) == subject.FoldSource(b)
 }
 
 // Of returns the known twins of a code.
 func (t *Twins) Of(code string) (twins []string) {
-	for _, other := range t.groups[twinKey(code)] {
+	for _, other := range t.groups[subject.FoldSource(code)] {
 		if t.Are(code, other) {
 			twins = append(twins, other)
 		}
@@ -94,7 +85,7 @@ func (t *Twins) Pairs() (pairs [][2]string) {
 func (t *Twins) Representatives() map[string]string {
 	chosen := map[string]string{}
 	for _, pair := range t.Pairs() {
-		first := strings.TrimSpace(t.groups[twinKey(pair[0])][0])
+		first := strings.TrimSpace(t.groups[subject.FoldSource(pair[0])][0])
 		chosen[strings.TrimSpace(pair[0])] = first
 		chosen[strings.TrimSpace(pair[1])] = first
 	}
@@ -162,7 +153,7 @@ func CheckTwins(snap *catalog.Snapshot, rights *access.Rights, entries []Source)
 	maps.Copy(twins.distinct, NewTwins(nil, entries).distinct)
 	earlier := map[string][]string{}
 	for _, s := range entries {
-		key := twinKey(s.Code)
+		key := subject.FoldSource(s.Code)
 		if err := twins.CheckNew(snap, s.Code, earlier[key]...); err != nil {
 			return err
 		}

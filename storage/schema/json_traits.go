@@ -19,6 +19,8 @@ func (t *Table) validateJSONTraits() error {
 		check(t.Retyped, new(map[uint32]uint32), "retyped columns"),
 		check(t.Revealing, new([]uint32), "revealing columns"),
 		check(t.Patients, new([]uint32), "columns of patients"),
+		check(t.Originals, new([]Original), "originals"),
+		check(t.Hospitals, new([]string), "hospitals"),
 		check(t.Subject.Hashes, new([]string), "pseudonym labels"),
 		check(t.Held.Options, new(AttachOptions), "attach options"),
 	)

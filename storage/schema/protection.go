@@ -20,11 +20,7 @@ type Protection struct {
 	// WasNumeric says that the identifiers have been in a numeric column.
 	WasNumeric bool `json:"was_numeric,omitempty"`
 
-	CopyOf        string `json:"copy_of,omitempty"`        // the table with a subject from which it has its rows
-	FromProtected bool   `json:"from_protected,omitempty"` // some of them come from a protected table
-	// Patients lists, as JSON, the columns of an untraced copy that together name everybody whom a row is about. It is
-	// empty if there are no such columns, and always below format level 5.
-	Patients string `json:"patients,omitempty"`
+	Origin
 
 	OptOutList bool `json:"opt_out_list,omitempty"` // it is the platform's list
 }
@@ -82,11 +78,7 @@ func (t *Table) PatientColumns() (ids []uint32) {
 
 // SetPatientColumns sets Patients.
 func (p *Protection) SetPatientColumns(ids []uint32) {
-	p.Patients = ""
-	if len(ids) > 0 {
-		text, _ := json.Marshal(slices.Compact(slices.Sorted(slices.Values(ids)))) // cannot fail for numbers
-		p.Patients = string(text)
-	}
+	p.Patients = encodeList(slices.Compact(slices.Sorted(slices.Values(ids))))
 }
 
 // HasUnnamedPatients reports whether the table has rows of protected patients whom no known column names. It cannot

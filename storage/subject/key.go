@@ -5,6 +5,8 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"strings"
+	"unicode"
 )
 
 // AppendKey appends the key of the person who has a canonical identifier at a source, such as H1/P7. Slashes and
@@ -17,6 +19,16 @@ func AppendKey(dst, source, identifier []byte) []byte {
 		dst = append(dst, b)
 	}
 	return append(append(dst, '/'), identifier...)
+}
+
+// FoldSource returns what the codes have in common that differ only in case or blanks.
+func FoldSource(code string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) { // Cf has the blanks without width
+			return -1
+		}
+		return unicode.ToLower(unicode.ToUpper(r))
+	}, code)
 }
 
 // IdentifierOf returns the part of a key that follows its source.

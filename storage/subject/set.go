@@ -11,6 +11,10 @@ import (
 // SeveralSources is the source of a copied row that was computed from the people of several sources.
 const SeveralSources = "*"
 
+// Total is the carried identifier and the carried source of a row that was computed from several people. It is no
+// member of any Set. A row that stems from nobody has NULL.
+const Total = ""
+
 // Set is a set of people, as a hash table that a plan can carry and a node can probe without decoding it. It keeps
 // 64 bits of each person, so among a million it mistakes one stranger in 10^13 for a member.
 //

@@ -24,9 +24,12 @@ export interface Report {
   by?: string;
   requested_at: string;
   subjects: number;
-  /** Positions in the request, from 1. */
   keeps_history?: boolean;
+  /** Positions in the request, from 1. */
   unmatched?: number[];
+  /** Only a dry run has them. */
+  other_numbers?: { position: number; identifier: string; source?: string }[];
+  other_numbers_remaining?: number;
   tables: ErasedTable[];
   places: Place[];
   error?: string;

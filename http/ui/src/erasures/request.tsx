@@ -14,8 +14,8 @@ import { Failure, Notice } from "../widgets/notice";
 import { decodeList, parseList, type Person } from "./list";
 import { losesHistory, Places, type Report, Tables } from "./report";
 
-function erase(people: Person[], dryRun: boolean, twins = false) {
-  const subjects = people.map(({ identifier, source }) => ({ identifier, source, twins: twins || undefined }));
+function erase(people: Person[], dryRun: boolean, also: { twins?: true; other_numbers?: true } = {}) {
+  const subjects = people.map(({ identifier, source }) => ({ identifier, source, ...also }));
   return call<Report>("POST", v1`/erasures`, { body: { subjects, dry_run: dryRun } });
 }
 
@@ -81,8 +81,11 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
   const unmatched = new Set(report.unmatched?.map((position) => people[position - 1]));
   const shortened = report.tables.filter((table) => losesHistory(report, table)).map(({ table }) => table);
   const hasTwins = report.places.some(({ place }) => place === "twin sources");
-  const run = async ({ twins }: Values) =>
-    navigate(linkTo("erasures", { id: (await erase(people, false, !!twins)).id }));
+  const others = report.other_numbers ?? [];
+  async function run({ twins, otherNumbers }: Values) {
+    const also = { twins: twins ? true : undefined, other_numbers: otherNumbers ? true : undefined } as const;
+    navigate(linkTo("erasures", { id: (await erase(people, false, also)).id }));
+  }
 
   return (
     <div ref={start}>
@@ -103,6 +106,22 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
             ],
           ]}
         />
+        {others.length > 0 && (
+          <>
+            <h2>{text.otherNumbers}</h2>
+            <Notice tone="warn">{text.hasOtherNumbers}</Notice>
+            <List
+              label={text.otherNumbers}
+              items={others}
+              step={10}
+              columns={[
+                [text.identifier, (other) => people[other.position - 1].identifier],
+                [text.otherNumber, (other) => other.identifier],
+                [text.hospital, (other) => hospitalLabel(other.source ?? "")],
+              ]}
+            />
+          </>
+        )}
         <h2>{text.tables}</h2>
         <Tables report={report} />
         <h2>{text.places}</h2>
@@ -112,6 +131,7 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
             <p>{text.effect(report.tables.reduce((sum, { rows }) => sum + rows, 0))}</p>
             {shortened.length > 0 && <p>{text.historyEffect(shortened)}</p>}
             {hasTwins && <Checkbox name="twins" label={text.alsoTwins} />}
+            {others.length > 0 && <Checkbox name="otherNumbers" label={text.alsoOtherNumbers} />}
           </Confirm>
         </div>
       </Card>

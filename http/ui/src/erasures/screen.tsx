@@ -58,7 +58,12 @@ function OneErasure({ id }: { id: string }) {
       <Await value={loading}>
         {(report) => (
           <>
-            <Notice tone={report.state === "done" ? "good" : "info"}>{text.meanings[report.state]}</Notice>
+            <Notice tone={report.state === "done" && !report.other_numbers_remaining ? "good" : "info"}>
+              {text.meanings[report.state]}
+            </Notice>
+            {!!report.other_numbers_remaining && (
+              <Notice tone="warn">{text.othersRemain(report.other_numbers_remaining)}</Notice>
+            )}
             {report.error && <Notice tone="warn">{text.retrying(report.error)}</Notice>}
             <Facts
               items={[

@@ -24,6 +24,13 @@ export const erasureText = {
 
   plan: "What would be erased",
   alsoTwins: "The twin sources are the same hospitals, so also erase these patients' rows there",
+  otherNumbers: "Other numbers",
+  otherNumber: "Other number",
+  hasOtherNumbers:
+    "All rows of one number were once moved to the other. Check that this was no mix-up of two patients. Rows under the other numbers stay unless you include them when you confirm.",
+  alsoOtherNumbers: "The other numbers are the same patients', so also erase all rows under those",
+  othersRemain: (n: number) =>
+    `${count(n, "other number", "other numbers")} of these patients ${n === 1 ? "was" : "were"} not erased. To include ${n === 1 ? "it" : "them"}, erase the same people again.`,
   nothingChanged: "Nothing has been changed yet.",
   readAs: "The list, as it was read",
   unmatched: (n: number) =>

@@ -107,6 +107,9 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 // distinguishReading changes the load's identity if the same bytes were read contrary to an option that the digest does
 // not show. The digest must stay as earlier releases computed it, and they took quote=none for no declaration.
 func (ld *load) distinguishReading(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) error {
+	if err := ld.distinguishList(ctx, snap, t); err != nil {
+		return err
+	}
 	o := &ld.req.Options
 	noQuote, noThousands := strings.EqualFold(o.Quote, "none"), strings.EqualFold(o.Thousands, "none")
 	doubledQuotes := o.Quote == "" && o.Escape != "" && o.Escape != `\`

@@ -25,7 +25,14 @@ func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema
 
 // ReviewLists checks the lists of a new row policy for the context's principal; see roster.Lists.Review.
 func (l *Loader) ReviewLists(ctx context.Context, snap *catalog.Snapshot, p *access.RowPolicy) ([]string, error) {
-	return l.writer.Lists(snap).Review(ctx, l.writer.Caller(ctx).Rights, p)
+	skipped := func(list *schema.Table) ([]roster.Skipped, error) { return l.skippedLines(ctx, snap, list) }
+	return l.writer.Lists(snap).Review(ctx, l.writer.Caller(ctx).Rights, p, skipped)
+}
+
+// CheckListOfRelease refuses a list that has lost an entry; see roster.Lists.CheckForRelease.
+func (l *Loader) CheckListOfRelease(ctx context.Context, snap *catalog.Snapshot, list *schema.Table) error {
+	skipped := func(list *schema.Table) ([]roster.Skipped, error) { return l.skippedLines(ctx, snap, list) }
+	return l.writer.Lists(snap).CheckForRelease(ctx, l.writer.Caller(ctx).Rights, list, skipped)
 }
 
 // ListCovers compares two versions of a list; see roster.Reader.Covers.
@@ -64,10 +71,13 @@ func (ld *load) keepsList(t *schema.Table) bool {
 
 // checkList completes the receipt of a file for a list, and refuses one that may have lost an opt-out.
 func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
-	if c.list == nil || c.ld.heals != nil {
+	if c.ld.heals != nil {
 		return nil
 	}
 	t := c.target.Table
+	if err := c.file.AsSent().CheckSkipped(c.ld.asList(t), c.reader.Trailer); err != nil || c.list == nil {
+		return err
+	}
 	c.list.Headings = c.file.Headings
 	if err := c.ld.countEntries(ctx, c.list, t, r); err != nil {
 		return err

@@ -160,6 +160,7 @@ func (ld *load) unpackConfig() (unpack.Config, error) {
 
 	cfg := opts.unpackConfig()
 	cfg.Table, cfg.TextLimits = table, ld.loader.cfg.Text
+	cfg.List = ld.asList(table)
 	cfg.UsualSheet = ld.memory.Record.Options["sheet"]
 	if mapping != nil {
 		cfg.Rename = opts.Columns.Over(mapping.Columns)

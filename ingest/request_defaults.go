@@ -69,6 +69,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t
+	ld.input.List = ld.asList(t)
 	if t != nil {
 		if ld.tableZone, err = measure.ZoneOfFiles(snap, t); err != nil {
 			return err

@@ -10,15 +10,18 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/spf13/cobra"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/pseudonym"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // pseudonymFlags say which columns of a file are replaced before it is sent.
@@ -49,9 +52,9 @@ func (f *pseudonymFlags) readKey(cmd *cobra.Command) (err error) {
 	return err
 }
 
-// rewrite writes a file with pseudonyms, and prints its warnings.
+// rewrite writes a file with pseudonyms, and prints its warnings. table is its destination, or empty.
 func (f *pseudonymFlags) rewrite(
-	ctx context.Context, term cli.Terminal, to io.Writer, file fileLoad,
+	ctx context.Context, term cli.Terminal, to io.Writer, file fileLoad, table string,
 ) (*pseudonym.Result, error) {
 	opts, err := ingest.ParseOptions(file.values.Get)
 	if err != nil {
@@ -63,12 +66,16 @@ func (f *pseudonymFlags) rewrite(
 	}
 	defer in.Close()
 
+	var list *dialect.List
+	if strings.EqualFold(table, schema.OptOutTable) {
+		list = &dialect.List{Strict: true}
+	}
 	result, err := pseudonym.Rewrite(ctx, to, in, pseudonym.Config{
 		Key: f.key, Columns: f.columns, Unchecked: f.unchecked,
 		FileName: filepath.Base(file.name), Corrections: file.values.Has("amends"),
 		Input: unpack.Config{
 			Member: opts.Member, Sheet: opts.Sheet,
-			Options: opts.Options, Rename: opts.Columns, Verbatim: opts.TextTypes,
+			Options: opts.Options, Rename: opts.Columns, Verbatim: opts.TextTypes, List: list,
 		},
 	})
 	if refusal, ok := errors.AsType[*pseudonym.Refusal](err); ok && refusal.Suspect {
@@ -100,7 +107,7 @@ func openInput(term cli.Terminal, name string) (io.ReadCloser, error) {
 func (l *batchLoad) pseudonymize(ctx context.Context, f fileLoad, spool *os.File) (fileLoad, error) {
 	sum := sha256.New()
 	packed := gzip.NewWriter(io.MultiWriter(spool, sum))
-	result, err := l.flags.pseudonyms.rewrite(ctx, l.term, packed, f)
+	result, err := l.flags.pseudonyms.rewrite(ctx, l.term, packed, f, l.flags.table)
 	if err != nil {
 		return f, err
 	}

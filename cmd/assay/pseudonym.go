@@ -148,7 +148,7 @@ func (pc pseudonymCmd) previewCommand() *cobra.Command {
 		os.Remove(spool.Name()) // at once where the system allows it, since "| head" ends the process by a signal
 
 		file := fileLoad{name: args[0], values: values}
-		if _, err := f.pseudonyms.rewrite(cmd.Context(), pc.term, spool, file); err != nil {
+		if _, err := f.pseudonyms.rewrite(cmd.Context(), pc.term, spool, file, ""); err != nil {
 			return fmt.Errorf("%s: %w", file.name, err)
 		}
 		if _, err := spool.Seek(0, io.SeekStart); err != nil {

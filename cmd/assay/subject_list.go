@@ -33,6 +33,9 @@ var (
 	sourceHeading = regexp.MustCompile(`^(source|hospital|site|clinic|quelle|klinik|krankenhaus)(id|code)?$`)
 )
 
+// sepLine matches the line with which a spreadsheet announces its delimiter.
+var sepLine = regexp.MustCompile(`^(?i)sep=.?$`)
+
 // subjectFlags say where a command finds a list of people.
 type subjectFlags struct {
 	file, source         string
@@ -99,7 +102,9 @@ func (f *subjectFlags) fromArguments(args []string) (*subjectList, error) {
 }
 
 func (f *subjectFlags) fromRows(rows []listRow) (*subjectList, error) {
-	// A title, or the line "sep=;", may precede the header of several columns.
+	if len(rows) > 1 && sepLine.MatchString(strings.Join(rows[0].cells, "")) {
+		rows = rows[1:]
+	}
 	wide := slices.IndexFunc(rows, func(r listRow) bool { return len(r.cells) > 1 })
 	first := rows[max(wide, 0)]
 	identifiers, isHeader := first.find(f.column, identifierHeading)
@@ -110,8 +115,14 @@ func (f *subjectFlags) fromRows(rows []listRow) (*subjectList, error) {
 			"--column, and that of the sources with --source-column", first.line)
 	case origins < 0 && (f.sourceColumn != "" || namesSources):
 		return nil, cli.Usagef("line %d does not name one column of sources; check --source-column", first.line)
+	case (isHeader || namesSources) && wide > 0:
+		return nil, fmt.Errorf("line %d stands above the header, and may be an identifier; move it down or remove it",
+			rows[0].line)
+	case namesSources && !isHeader && strings.ContainsAny(first.cell(identifiers), "0123456789"):
+		return nil, fmt.Errorf("line %d may be a header or a person; name the column by its heading with --column, "+
+			"or add a header", first.line)
 	case isHeader || namesSources:
-		rows = rows[max(wide, 0)+1:]
+		rows = rows[1:]
 	}
 
 	list := &subjectList{}
@@ -167,7 +178,7 @@ func (r listRow) find(given string, usual *regexp.Regexp) (column int, named boo
 // readListRows detects the charset and the delimiter as a load does, but skips only empty lines.
 func readListRows(ctx context.Context, r io.Reader, warnings io.Writer) ([]listRow, error) {
 	opts := dialect.Options{Header: "0", Skip: "0", Trailer: "0"}
-	body, err := unpack.Open(ctx, r, unpack.Config{Options: opts})
+	body, err := unpack.Open(ctx, r, unpack.Config{Options: opts, List: &dialect.List{Strict: true}})
 	if err != nil {
 		return nil, err
 	}

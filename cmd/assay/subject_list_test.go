@@ -23,6 +23,8 @@ func TestSubjectLists(t *testing.T) {
 		{text: "sep=;\nKlinik;Pat.-Nr.;Grund\nH1;M\xfcller;\n;;\nH2;\"a;b\";x\n", want: "[{Müller H1} {a;b H2}] [3 5]"},
 		{text: "P1\tH1\nP2\tH2\n", flags: subjectFlags{column: "1", sourceColumn: "2"}, want: "[{P1 H1} {P2 H2}]"},
 		{text: "id,Fall\n1,P1\n", flags: subjectFlags{column: "fall"}, want: "[{P1 }]"},
+		{text: "P1\npatient,source\nP2,H1\n", want: "line 1 stands above the header"},
+		{text: "Klinik,P1\nH2,P2\n", flags: subjectFlags{column: "2"}, want: "line 1 may be a header or a person"},
 		{text: "P1,P2\n", want: "--column"},
 		{text: "id,patient\n1,P1\n", want: "--column"},
 		{text: "patient,site,hospital\nP1,a,b\n", want: "--source-column"},

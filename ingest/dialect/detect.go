@@ -58,6 +58,7 @@ type layout struct {
 	preambleBytes int
 	preambleLines int64
 	header        record   // if the file has one
+	guesses       []guess  // the lines of both that were skipped for their looks
 	names         []string // one per field; empty for a field without a name
 	headings      []record // preamble and header, which paged and concatenated exports repeat
 	profile       profile

@@ -47,6 +47,7 @@ func (g *detector) findJoinedHeader(r *reading) ([]record, error) {
 		}
 		g.decide("header_join", strconv.Itoa(n), rows[0].line, "header_join=1",
 			"the names in %d rows of the header were joined", n)
+		g.addGuesses(rows[1:], "a row of the header", "header_join=1", "header_join="+strconv.Itoa(n))
 		r.start = top
 		return rows, nil
 	}

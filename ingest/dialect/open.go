@@ -25,6 +25,7 @@ type Config struct {
 	Container   Container
 	Usual       Usual
 	Roles       *meaning.Assignment // of Table, for a preset; may be nil
+	List        *List               // nil unless the file is a list of people
 
 	// OnePassDir is set if a CSV file cannot be read again in a BetterCharset. The File then changes its charset on the
 	// way, for which it may need a temporary file in this directory; see AdoptLateCharset.

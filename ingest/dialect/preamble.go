@@ -91,6 +91,7 @@ func (g *detector) skipPreamble(r *reading) error {
 			"the table begins here, so %s above it %s skipped",
 			plural.Count(g.baseLine, "line"), plural.Pick(g.baseLine, "was", "were"))
 		g.headings = filter(r.sample[:r.start], func(x record) bool { return x.filled > 0 })
+		g.addGuesses(r.sample[:r.start], "a title or a note", "skip=0", "skip="+strconv.FormatInt(g.baseLine, 10))
 	case g.baseLine > 0:
 		g.explain("preamble", "1", certain, 1, "the line announces the delimiter")
 	}

@@ -86,7 +86,8 @@ func (g *detector) skipSubheader(r *reading) []record {
 		g.explain("header_rows", g.opts.HeaderRows, certain, 0, "declared")
 	case !g.cfg.Corrections:
 		for i, x := range below[:min(len(below), maxHeaderRows-1)] {
-			if !x.sameNames(g.header) && (r.profile.isSubheader(x) || x.underlines(g.header)) {
+			isSubheader := r.profile.isSubheader(x) || x.underlines(g.header)
+			if isSubheader && !x.sameNames(g.header) && !g.mayBeEntry(x) {
 				n = i + 1
 			} else if !x.blank() {
 				break
@@ -94,8 +95,9 @@ func (g *detector) skipSubheader(r *reading) []record {
 		}
 		if n > 0 {
 			g.dialect.HeaderRows = n + max(1, g.joinedRows)
-			g.decide("header_rows", strconv.Itoa(g.dialect.HeaderRows), below[0].line,
-				"header_rows="+strconv.Itoa(max(1, g.joinedRows)),
+			keep := "header_rows=" + strconv.Itoa(max(1, g.joinedRows))
+			g.addGuesses(below[:n], "a line of units", keep, "header_rows="+strconv.Itoa(g.dialect.HeaderRows))
+			g.decide("header_rows", strconv.Itoa(g.dialect.HeaderRows), below[0].line, keep,
 				"%s of units, labels or dashes below the column names %s skipped",
 				plural.Count(n, "line"), plural.Pick(n, "was", "were"))
 		}

@@ -36,6 +36,7 @@ func (w *rewriter) rewriteCSV(ctx context.Context, body *unpack.Body) error {
 	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), dialect.Config{
 		Options: in.Options, Format: source.CSV, Limits: in.TextLimits, Rename: in.Rename, Verbatim: in.Verbatim,
 		Corrections: w.cfg.Corrections, Container: body.Container, OnePassDir: cmp.Or(in.TempDir, os.TempDir()),
+		List: in.List,
 	})
 	if err != nil {
 		return err
@@ -104,6 +105,9 @@ func (c *csvRewriter) copyRecords(ctx context.Context) error {
 		}
 	}
 
+	if err := c.file.CheckSkipped(c.cfg.Input.List, reader.Trailer); err != nil {
+		return err
+	}
 	c.file.AdoptLateCharset()
 	c.Warnings = slices.Concat(c.file.CharsetWarnings(), c.file.LayoutWarnings(), reader.Findings().Warnings)
 	if above, below := len(c.file.Preamble), len(reader.Trailer); above+below > 0 {

@@ -51,6 +51,9 @@ type rewriter struct {
 // input gives the same output. After an error the output may hold identifiers, so none of it may be sent before Rewrite
 // has returned.
 func Rewrite(ctx context.Context, to io.Writer, from io.Reader, cfg Config) (*Result, error) {
+	if cfg.Input.List == nil { // any table may be a list, and the server cannot miss a line that is not sent
+		cfg.Input.List = &dialect.List{Columns: cfg.Columns}
+	}
 	body, err := unpack.Open(ctx, from, cfg.Input)
 	if err != nil {
 		return nil, err

@@ -61,6 +61,16 @@ func (l Lists) NewChange(list *schema.Table, sender string) *Change {
 	return &Change{ListUse: use, list: list, sender: sender, twins: l.Twins(), entries: map[entry]bool{}}
 }
 
+// IdentifierOf reports whether a table is a list of people, however long, and names the column of its entries if that
+// is known.
+func (l Lists) IdentifierOf(list *schema.Table) (column string, isList bool) {
+	use, isList := l.useOf(list)
+	if at := list.ColumnByID(use.Identifier); at >= 0 {
+		column = list.Columns[at].Name
+	}
+	return column, isList
+}
+
 // Add takes a batch with the list's columns.
 func (c *Change) Add(b *batch.Batch) {
 	if c == nil || b == nil {

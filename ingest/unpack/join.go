@@ -123,6 +123,9 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 	if err != nil {
 		return err
 	}
+	if err := file.CheckSkipped(j.cfg.List, evidence.Trailer); err != nil { // the load will not see those lines
+		return err
+	}
 
 	from, end := file.DataLine(), int64(math.MaxInt64)
 	if j.first == nil {

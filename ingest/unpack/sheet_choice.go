@@ -42,10 +42,28 @@ func (w *workbook) choose(ctx context.Context) ([]*spreadsheet.Sheet, error) {
 	}
 
 	s, err := w.defaultSheet(ctx, visible)
-	if err == nil {
-		w.noteOthers(s.Name, slices.DeleteFunc(visible, func(name string) bool { return name == s.Name }), hidden)
+	if err != nil {
+		return nil, err
 	}
-	return []*spreadsheet.Sheet{s}, err
+	others := slices.DeleteFunc(visible, func(name string) bool { return name == s.Name })
+	w.noteOthers(s.Name, others, hidden)
+	return []*spreadsheet.Sheet{s}, w.checkRestOfList(ctx, s, slices.Concat(others, hidden))
+}
+
+// checkRestOfList refuses a list of people that may go on in a sheet that is not read: one that has the same width, or
+// fits the table.
+func (w *workbook) checkRestOfList(ctx context.Context, read *spreadsheet.Sheet, others []string) error {
+	if !w.cfg.List.IsStrict() {
+		return nil
+	}
+	for _, name := range others[:min(len(others), maxSheets)] {
+		s, err := w.Scan(name)
+		if err != nil || s.Width() == read.Width() || w.cfg.Table != nil && w.fits(ctx, s, false) {
+			return errs.New(errs.Meaning, "list-incomplete", "the list of people in sheet %q may go on in sheet %q",
+				read.Name, name).WithHint("put all entries into one sheet and remove the other, or choose with sheet=")
+		}
+	}
+	return nil
 }
 
 func (w *workbook) scanAll(names []string) (sheets []*spreadsheet.Sheet, _ error) {

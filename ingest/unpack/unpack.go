@@ -29,6 +29,7 @@ type Config struct {
 	Rename     map[string]*string
 	TextLimits dialect.Limits
 	Verbatim   bool
+	List       *dialect.List
 
 	listing *Listing // set if the tables are only listed
 }
@@ -159,6 +160,7 @@ func (b *Body) Digest() schema.Digest {
 func (b *Body) input(cfg *Config) (input dialect.Config, err error) {
 	input = dialect.Config{
 		Options: cfg.Options, Table: cfg.Table, Rename: cfg.Rename, Limits: cfg.TextLimits, Container: b.Container,
+		List: cfg.List,
 	}
 	input.Format, err = b.PickFormat(&input.Options)
 	return input, err

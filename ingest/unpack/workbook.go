@@ -32,7 +32,8 @@ func (b *Body) openWorkbook(ctx context.Context, a *archive, cfg *Config) error 
 	}
 
 	book, err := spreadsheet.Open(a, spreadsheet.Options{
-		FillMerged: declared.FillMerged, KeepUnused: declared.KeepFiller, TempDir: cfg.TempDir, CheckSize: b.CheckSize,
+		FillMerged: declared.FillMerged, KeepUnused: declared.KeepFiller || cfg.List.IsStrict(),
+		TempDir: cfg.TempDir, CheckSize: b.CheckSize,
 	})
 	if err != nil {
 		return err

@@ -106,6 +106,9 @@ func TestListsLoadedBeforeTheirPolicy(t *testing.T) {
 
 	load("lost", "source,mrn\n,P2\n"+numbers)
 	s.refuses(fmt.Sprintf(policy, "lost", "mrn"), "list-incomplete")
+	s.sql("ALTER TABLE lost SET SUBJECT (mrn)")
+	s.refuses("CREATE RELEASE r EXCLUDING lost AS SELECT id, COUNT(DISTINCT patient) AS n FROM labs GROUP BY id",
+		"list-incomplete")
 
 	// Nobody has this identifier yet. The same file brings its entry back once the table is a list.
 	const doubtful = "source,mrn\n,Adler\nH1,0001\n" + numbers

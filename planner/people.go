@@ -23,6 +23,8 @@ type OptOuts interface {
 	OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table, at uint64) (set string, _ error)
 	// ListCovers implements guard.People.ListCovers.
 	ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool
+	// CheckListOfRelease refuses a list whose load has lost an entry.
+	CheckListOfRelease(ctx context.Context, snap *catalog.Snapshot, list *schema.Table) error
 	// CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
 	CheckListsSurvive(_ context.Context, _ *catalog.Snapshot, t *schema.Table, c schema.Column, to schema.Type) error
 }

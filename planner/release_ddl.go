@@ -99,6 +99,9 @@ func (s *execution) prepareCreateRelease(r *release.Run) (err error) {
 
 	for i, name := range slices.Concat(n.Excluding, n.Only) {
 		list, _, err := s.newBinder().FindTable(name.Name, name.Pos)
+		if err == nil && s.optOuts != nil {
+			err = s.optOuts.CheckListOfRelease(s.ctx, s.snap, list)
+		}
 		if err != nil {
 			return err
 		}

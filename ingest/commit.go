@@ -62,6 +62,9 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := ld.recordServers(ctx, c.target.Table.ID); err != nil {
+		return nil, err
+	}
 	hold = c.intake.Screen.Scrub(hold)
 	r.Scrub(c.lines, c.target.Table)
 	sealed, err := c.seal(ctx, r)

@@ -109,6 +109,9 @@ func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
 	if r.List != nil {
 		describeList(r, c.list.Hides)
 	}
+	if text := c.list.PartialWarning(); text != "" {
+		r.Warn("%s", text)
+	}
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/respell"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/unpack"
@@ -66,6 +67,8 @@ type load struct {
 	memory  profile.Memory // of the source
 	wide    wideReading
 
+	patients *respell.Choice // nil unless the file is FHIR
+
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
 	options schema.Digest
@@ -114,6 +117,7 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 		ld.reconcileSlots(ctx, r)
 		ld.remember(ctx, r)
 		ld.keepHabits(ctx, r)
+		ld.recordServersOfNewTable(ctx, r)
 	}
 	ld.body.Explain(err)
 	ld.sender.conclude(r, err)
@@ -345,6 +349,9 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 		}
 		*evidence = again
 	}
+	if err := ld.choosePatients(ctx, snap, table); err != nil {
+		return nil, err
+	}
 	file, target, err := ld.openTarget(ctx, snap, evidence)
 	if err != nil {
 		return ld.duplicateDespite(ctx, table, err)
@@ -355,6 +362,7 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 	}
 	target.Warnings = append(target.Warnings, (*evidence).Warnings...)
 	target.Weigh(convert.Unusual, (*evidence).Warnings...)
+	ld.remarkOnPatients(target)
 
 	if ld.state == speculative && ld.speculation.matches(file, target) {
 		return ld.speculation.commit(ctx, file, target)

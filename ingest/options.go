@@ -187,9 +187,10 @@ func (o *Options) Digest() schema.Digest {
 		Source  string `json:",omitempty"`
 		Period  string `json:",omitempty"`
 		Preset  string `json:",omitempty"`
+		FHIR    string `json:",omitempty"`
 	}{
 		1, d, strings.ToLower(o.Charset), o.TextTypes, o.Decimal, o.Skip, o.Trailer, o.mapping, o.Format,
-		o.SourceColumn, o.PeriodColumn, o.Preset,
+		o.SourceColumn, o.PeriodColumn, o.Preset, o.FHIRBase + o.FHIRContained,
 	})
 	if err != nil {
 		panic("BUG: ingest: options do not marshal: " + err.Error())

@@ -23,7 +23,7 @@ var fhirFields = []struct {
 	paths   []string
 }{
 	{"result_id", meaning.ResultID, []string{"id", "identifier[0].value"}},
-	{"patient", meaning.Patient, []string{"subject.reference", "subject.identifier.value"}},
+	{"patient", meaning.Patient, []string{fhirReference, "subject.identifier.value"}},
 	{"taken", meaning.Time, []string{"effectiveDateTime", "effectivePeriod.start", "effectiveInstant"}},
 	{"test", meaning.Test, []string{loincCoding + ".code", "code.coding[0].code", "code.text"}},
 	{"test_name", meaning.TestName, []string{loincCoding + ".display", "code.text", "code.coding[0].display"}},
@@ -38,9 +38,11 @@ var fhirFields = []struct {
 }
 
 const (
-	loincCoding    = "code.coding[system=http://loinc.org]"
-	fhirType       = "resourceType"
-	fhirComparator = "valueQuantity.comparator"
+	loincCoding     = "code.coding[system=http://loinc.org]"
+	fhirType        = "resourceType"
+	fhirReference   = "subject.reference"
+	fhirSubjectType = "subject.type"
+	fhirComparator  = "valueQuantity.comparator"
 )
 
 // fhirUnread has the results that do not fit into one cell.
@@ -85,6 +87,7 @@ func (f *File) openFHIR(r io.Reader, cfg *Config) {
 		}
 	}
 	f.name(headings)
+	f.fhir.subjects.Column = f.Names[slices.Index(headings, "patient")]
 }
 
 // fhirScanner turns lines into records of fhirFields.
@@ -93,16 +96,18 @@ type fhirScanner struct {
 	file   *File
 	places map[string]int // of each path among the fields of a line
 	unread csvscan.Occurrences
+
+	subjects *FHIRSubjects
 }
 
 func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
-	names := append([]string{fhirType, fhirComparator}, fhirUnread...)
+	names := append([]string{fhirType, fhirSubjectType, fhirComparator}, fhirUnread...)
 	for _, field := range fhirFields {
 		names = append(names, field.paths...)
 	}
 	slices.Sort(names)
 
-	s := &fhirScanner{file: f, places: map[string]int{}}
+	s := &fhirScanner{file: f, places: map[string]int{}, subjects: newFHIRSubjects()}
 	cfg := jsonscan.Config{
 		LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Point: f.Dialect.Decimal[0],
 		Nested: func(string) jsonscan.Nesting { return jsonscan.Accept },
@@ -147,6 +152,11 @@ func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault str
 	if string(ch.Bytes(first(fhirType))) != "Observation" {
 		return "the line is not a FHIR Observation"
 	}
+	patient, fault := s.patientOf(ch, rec, first(fhirReference), string(ch.Bytes(first(fhirSubjectType))))
+	if fault != "" {
+		return fault
+	}
+	row[s.places[fhirReference]] = patient
 	if first(fhirUnread...) != (csvscan.Field{}) {
 		s.unread.Add(rec.Line)
 	}

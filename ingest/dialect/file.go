@@ -67,6 +67,8 @@ type File struct {
 	documents map[string]bool // JSON keys under which an earlier pass found nested values
 	guarded   bool            // formulas may have an apostrophe
 
+	spellings map[string]string // see Config
+
 	mapping map[string]*string
 	mapped  bool    // the mapping named at least one field
 	ignored []bool  // per field; nil if none is

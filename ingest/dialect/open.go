@@ -31,6 +31,10 @@ type Config struct {
 	// way, for which it may need a temporary file in this directory; see AdoptLateCharset.
 	OnePassDir string
 
+	// Pinned sets Subjects for a FHIR file. Spellings then says which text is stored for each of their references.
+	Subjects  *FHIRSubjects
+	Spellings map[string]string
+
 	Charset   source.Charset  // overrides detection
 	keys      []string        // JSON keys found by an earlier pass
 	documents map[string]bool // those with nested values
@@ -44,6 +48,7 @@ func (c Config) Pinned(earlier *File) Config {
 	case source.JSONLines:
 		c.Options.Preset, c.Options.DetectPreset = earlier.Dialect.Preset, false
 		if earlier.fhir != nil {
+			c.Subjects = earlier.fhir.subjects
 			break
 		}
 		c.keys = append([]string{}, earlier.json.Keys()...)
@@ -68,6 +73,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	f := &File{
 		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
 		table: cfg.Table, container: cfg.Container, documents: cfg.documents, usual: cfg.Usual,
+		spellings: cfg.Spellings,
 	}
 	f.charsetDeclared = cfg.Options.Charset != ""
 

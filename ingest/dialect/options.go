@@ -36,6 +36,9 @@ type Options struct {
 	Subseconds  string // "cut" drops digits below a microsecond
 	OddCells    string // "keep" stores them in the text companion, however many they are
 
+	FHIRBase      string // the base URLs of the source's own server, with | between them, or "none"
+	FHIRContained string // "id" or "identifier": what names a contained patient
+
 	EscapesResolved bool // the caller has dealt with escapes outside quotes, so none are detected
 	DetectPreset    bool // the file is meant for a table of results
 
@@ -188,6 +191,8 @@ func (o *Options) fields() map[string]*string {
 	return map[string]*string{
 		"format":           &o.Format,
 		"preset":           &o.Preset,
+		"fhir_base":        &o.FHIRBase,
+		"fhir_contained":   &o.FHIRContained,
 		"delimiter":        &o.Delimiter,
 		"quote":            &o.Quote,
 		"escape":           &o.Escape,
@@ -245,5 +250,5 @@ func (o *Options) Validate() error {
 		return err
 	}
 	_, err := o.Apply(Dialect{})
-	return cmp.Or(err, loadoption.Check("preset", o.Preset))
+	return cmp.Or(err, loadoption.Check("preset", o.Preset), o.validateFHIR())
 }

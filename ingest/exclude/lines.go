@@ -113,7 +113,16 @@ func unescaped(text string) string {
 // maxPieces is into how many pieces separators may cut one identifier.
 const maxPieces = 4
 
+// versioned matches a FHIR reference with a version, which is no part of the stored identifier.
+var versioned = regexp.MustCompile(`([^\s",]*Patient/[^\s",/]+)/_history/`)
+
 func (l *Lines) byAnyCell(text string) bool {
+	for _, m := range versioned.FindAllStringSubmatch(text, -1) {
+		if l.Names(m[1]) {
+			return true
+		}
+	}
+
 	cuts := []int{-1}
 	for i := range len(text) {
 		if strings.IndexByte(l.separators, text[i]) >= 0 {

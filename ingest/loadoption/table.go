@@ -99,6 +99,14 @@ var table = []Option{
 		Meaning: "whether JSON Lines are read as FHIR Observations, with one result in each line",
 	},
 	{
+		Name: "fhir_base", Group: Layout, Example: "https://host/r4", Default: "the only one that the source names",
+		Meaning: "the FHIR server to which the source's relative references lead, or the word none",
+	},
+	{
+		Name: "fhir_contained", Group: Layout, Values: []string{"identifier", "id"}, Default: "identifier",
+		Meaning: "what tells the patients apart that FHIR Observations contain",
+	},
+	{
 		Name: "encoding", Group: Layout, Example: "windows-1250", Default: "detected",
 		Meaning: "the character set or code page of a text file",
 	},

@@ -27,7 +27,7 @@ type RecordEdit struct {
 func (rs Records) Edit(ctx context.Context, e RecordEdit) error {
 	snap := rs.Receipts.Snapshot()
 	before, err := rs.Get(ctx, snap, e.Table, e.Source)
-	_, old, damage := recordDocumentOf(snap, e.Table, e.Source)
+	stored, old, damage := recordDocumentOf(snap, e.Table, e.Source)
 	if damage != nil { // the edit replaces the damaged habits, and is checked against the mapping alone
 		before.Mapping, err = MappingFor(snap, e.Table, e.Source)
 	}
@@ -53,6 +53,7 @@ func (rs Records) Edit(ctx context.Context, e RecordEdit) error {
 	// The habits go first: their command fails if another edit has won, and raises the format level to one that any
 	// mapping can use.
 	doc := recordDocument{Habits: receipt.Habits{Options: e.Options, Notation: notation}, Edit: schema.NewID().String()}
+	doc.Record = stored.Record
 	if err = rs.saveRecordDocument(ctx, e.Table, e.Source, old, doc); err == nil && remaps {
 		mapping := catalog.Document{Kind: MappingKind, Table: e.Table.ID, Name: e.Source, Body: e.Mapping.Encode()}
 		err = rs.putDocument(ctx, mapping)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/fhir"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"
@@ -21,6 +22,8 @@ type recordDocument struct {
 	Edit           string `json:"edit,omitempty"`
 	// Kept is the habits as later files have changed them. It applies when the source has no live file.
 	Kept *receipt.Habits `json:"kept,omitempty"`
+
+	fhir.Record
 }
 
 // recordDocumentOf returns a source's document, which is empty for most sources, and its stored body, even if that is
@@ -86,6 +89,21 @@ func (rs Records) KeepHabits(ctx context.Context, t *schema.Table, source string
 	if err := rs.saveRecordDocument(ctx, t, source, body, doc); err != nil {
 		rs.Logger.Info("cannot copy the source's record", "table", t.Name, "source", source, "error", err)
 	}
+}
+
+// KeepServers records the FHIR servers of a source, which may be empty. They outlast its files, as its wishes do.
+func (rs Records) KeepServers(ctx context.Context, t *schema.Table, source string, servers []string) (err error) {
+	const maxAttempts = 3
+	for range maxAttempts {
+		doc, body, damage := recordDocumentOf(rs.Receipts.Snapshot(), t, source)
+		if damage != nil || !doc.Replace(servers) {
+			return damage
+		}
+		if err = rs.saveRecordDocument(ctx, t, source, body, doc); !errs.Is(err, errs.Conflict) {
+			break
+		}
+	}
+	return err
 }
 
 // ForgetReverted takes out of the catalog's copy of the habits what a reverted delivery has added.

@@ -23,7 +23,9 @@ import (
 var (
 	// recalledOptions apply to a source's later files too. Notation is recorded by column instead, so the only
 	// value of thousands is none.
-	recalledOptions = []string{"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "exports", "thousands"}
+	recalledOptions = []string{
+		"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "exports", "fhir_contained", "thousands",
+	}
 	// watchedOptions describe one file. If the next lacks one and is read otherwise for that, it gets a warning.
 	watchedOptions = []string{
 		"delimiter", "quote", "escape", "header", "skip", "trailer", "header_rows", "header_join", "row_names", "trim",
@@ -80,7 +82,7 @@ func (m *Memory) Apply(input *dialect.Config) {
 	maps.DeleteFunc(m.mapped, func(name, _ string) bool { return m.Declared[name] != "" || !isRecorded(name) })
 
 	usual := dialect.ParseOptions(func(name string) string {
-		applies := name == "tz" || name == "subseconds" ||
+		applies := name == "tz" || name == "subseconds" || name == "fhir_contained" ||
 			(name == "null" || name == "quoted_null" || name == "thousands") && input.Format != source.Parquet
 		if !applies || given[name] != "" || m.Record.Options[name] == "" {
 			return ""

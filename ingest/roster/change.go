@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/fhir"
 	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage"
@@ -41,6 +42,8 @@ type Change struct {
 	InHeader, Swapped bool
 	// DropsCarried is set by Compare if a removed entry had been carried over from another number of its patient.
 	DropsCarried bool
+	// Partial is set by Unmatched. It counts the opt-outs whose patient is also stored under another FHIR reference.
+	Partial int
 
 	list    *schema.Table
 	sender  string
@@ -140,7 +143,10 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 		return nil
 	}
 	s := &search{read: read, snap: snap, missing: maps.Clone(c.entries), budget: maxSearchedRows}
-	s.ofPlatform = c.list.OptOutList
+	if s.ofPlatform = c.list.OptOutList; s.ofPlatform {
+		s.servers, _ = fhir.ServersIn(snap) // as OptOuts reads them
+		s.references, s.partial = referencesIn(c.entries), map[entry]bool{}
+	}
 	s.twins = new(sources.Twins)
 	if c.Hides { // an entry admits nobody under another code
 		s.twins = c.twins
@@ -162,6 +168,7 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 			return nil
 		}
 	}
+	c.Partial = len(s.partial)
 	return new(int64(len(s.missing)))
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/fhir"
 	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
@@ -19,13 +20,17 @@ import (
 
 // OptOuts reads the platform's opt-out list once for each of its versions. The zero value is ready for concurrent use.
 type OptOuts struct {
-	mu      sync.Mutex // not held while the list is read, since a store may hang
-	version [3]uint64  // the epoch, the list's ID and the version of its rows
-	entries []entry
-	sets    map[string]string // by forms
-	twins   *sources.Twins    // under whose codes entries are repeated
+	mu         sync.Mutex // not held while the list is read, since a store may hang
+	version    [3]uint64  // the epoch, the list's ID and the version of its rows
+	entries    []entry
+	references []entry           // those of them that are FHIR references
+	sets       map[string]string // by forms
+	twins      *sources.Twins    // under whose codes entries are repeated
 
 	earlier earlierNumbers
+
+	spellings []entry // otherSpellings of the references
+	spelledAt *catalog.Snapshot
 }
 
 // forms says how a table holds its people.
@@ -45,7 +50,7 @@ func (o *OptOuts) Set(ctx context.Context, l Lists, t *schema.Table, at uint64) 
 	version, twins := [3]uint64{l.Snap.Epoch(), uint64(list.ID), l.Snap.RowsVersion(list.ID)}, l.Twins()
 
 	o.mu.Lock()
-	entries, sets := o.entries, o.sets
+	entries, references, sets := o.entries, o.references, o.sets
 	current := o.version == version && o.twins == twins
 	o.mu.Unlock()
 	if !current {
@@ -54,10 +59,11 @@ func (o *OptOuts) Set(ctx context.Context, l Lists, t *schema.Table, at uint64) 
 		if entries, err = l.entriesWithTwins(ctx, list, use); err != nil {
 			return "", fmt.Errorf("read the opt-out list: %w", err)
 		}
+		references = slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !isReference(e) })
 		sets = map[string]string{}
 		o.mu.Lock()
 		o.version, o.twins = version, twins
-		o.entries, o.sets = entries, sets
+		o.entries, o.references, o.sets = entries, references, sets
 		o.mu.Unlock()
 	}
 
@@ -65,6 +71,7 @@ func (o *OptOuts) Set(ctx context.Context, l Lists, t *schema.Table, at uint64) 
 	if err != nil {
 		return "", err
 	}
+	earlier = slices.Concat(earlier, o.respelled(l, references))
 	f := formsOf(l.Snap, l.Policy, t)
 	key := fmt.Sprintf("%q %q %t %d", f.secrets, f.sources, f.numbers, hashOf(earlier))
 
@@ -78,6 +85,20 @@ func (o *OptOuts) Set(ctx context.Context, l Lists, t *schema.Table, at uint64) 
 		o.mu.Unlock()
 	}
 	return set, nil
+}
+
+// respelled returns otherSpellings. Any commit may record a server, so it keeps them for one snapshot.
+func (o *OptOuts) respelled(l Lists, references []entry) []entry {
+	if len(references) == 0 {
+		return nil
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.spelledAt != l.Snap {
+		servers, _ := fhir.ServersIn(l.Snap) // a damaged record stops its source's loads, but must not stop all queries
+		o.spellings, o.spelledAt = otherSpellings(servers, references), l.Snap
+	}
+	return o.spellings
 }
 
 // entriesWithTwins reads a list that hides people, and repeats each entry under the twins of its source.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/fhir"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -46,8 +47,12 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 
 	hasher := newList(keyOf(snap), nil)
 	hasher.probes = InPlace(snap)
+	people, err := withReferences(snap, r.spellOut(sources.TwinsIn(snap), subjects))
+	if err != nil {
+		return nil, err
+	}
 	var entries []Entry
-	for _, s := range r.spellOut(sources.TwinsIn(snap), subjects) {
+	for _, s := range people {
 		source := s.Source
 		add := func(text string, number bool) {
 			if shared {
@@ -110,6 +115,22 @@ func (r *Request) spellOut(twins *sources.Twins, subjects []Subject) (all []requ
 		}
 	}
 	return all
+}
+
+// withReferences repeats each subject that is a FHIR reference in the other spellings under which loads store it.
+func withReferences(snap *catalog.Snapshot, subjects []requested) ([]requested, error) {
+	all := slices.Clone(subjects)
+	servers, damage := fhir.ServersIn(snap)
+	for _, s := range subjects {
+		identifier := string(subject.Canonical([]byte(s.Identifier)))
+		if _, isReference := fhir.Parse(identifier); isReference && damage != nil {
+			return nil, damage
+		}
+		for _, other := range servers.Spellings(s.Source, identifier) {
+			all = append(all, requested{Subject{Identifier: other.Identifier, Source: s.Source}, s.position})
+		}
+	}
+	return all, nil
 }
 
 // Spelling is a stored cell that matched an entry without being its text. It exists only in memory and between nodes.

@@ -1,0 +1,70 @@
+package roster
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/fhir"
+)
+
+// EachListed yields the identifiers on all lists that may mean the patients of a source, or of any if that is empty.
+// hidesByPolicy is set for a list that hides people, unless it is the platform's.
+func (l Lists) EachListed(ctx context.Context, source string, yield func(identifier string, hidesByPolicy bool)) error {
+	twins := l.Twins()
+	source = strings.TrimSpace(source)
+	for _, list := range l.Snap.Tables() {
+		use, isList := l.useOf(list)
+		if !isList || use.Identifier == 0 || list.IsAttached() {
+			continue
+		}
+		err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
+			if source == "" || e.source == "" || e.source == source || twins.Are(source, e.source) {
+				yield(e.identifier, use.Hides && !list.OptOutList)
+			}
+		})
+		if err != nil {
+			return fmt.Errorf("read the list %q: %w", list.Name, err)
+		}
+	}
+	return nil
+}
+
+// otherSpellings returns the entries under which loads store the patients that some entries name by FHIR references.
+func otherSpellings(servers fhir.Servers, entries []entry) (others []entry) {
+	for _, e := range entries {
+		for _, s := range servers.Spellings(e.source, e.identifier) {
+			others = append(others, entry{s.Source, s.Identifier})
+		}
+	}
+	return others
+}
+
+func isReference(e entry) bool {
+	_, ok := fhir.Parse(e.identifier)
+	return ok
+}
+
+// referencesIn returns the entries that are FHIR references, by their patient.
+func referencesIn(entries map[entry]bool) map[string][]entry {
+	references := map[string][]entry{}
+	for e := range entries {
+		if r, ok := fhir.Parse(e.identifier); ok {
+			references[r.Patient] = append(references[r.Patient], e)
+		}
+	}
+	return references
+}
+
+// MergeAdvice says what to do about patients who are stored under several FHIR references.
+const MergeAdvice = "have a steward merge them, as in /docs/upgrading#finish-the-upgrade"
+
+// PartialWarning describes Partial, or returns "".
+func (c *Change) PartialWarning() string {
+	if c.Partial == 0 {
+		return ""
+	}
+	return fmt.Sprintf("for %d of the entries, rows stay visible under another spelling of the FHIR reference; %s",
+		c.Partial, MergeAdvice)
+}

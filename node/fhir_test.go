@@ -145,6 +145,17 @@ func TestFHIRSplitsNoStoredPatient(t *testing.T) {
 	s.as("ana").expectValues("labs", "6")
 }
 
+func TestFHIROptOutWarnsOfOtherSpellings(t *testing.T) {
+	s := openFHIRSite(t, "PER SOURCE")
+	s.storeAsIs("Patient/1", "Patient/1/_history/2", "Patient/2")
+	for patient, want := range map[string]bool{"Patient/1": true, "Patient/2": false} {
+		a := s.sql("INSERT INTO opt_outs VALUES ('H1', '" + patient + "')")
+		if strings.Contains(a.warnings, "entries-unmatched") != want {
+			t.Errorf("%s: the warnings are %q", patient, a.warnings)
+		}
+	}
+}
+
 func TestFHIRLiftsNoWish(t *testing.T) {
 	s := openFHIRSite(t, "PER SOURCE")
 	s.storeAsIs("Patient/1", "Patient/2/_history/1", "Patient/3", "Patient/9")

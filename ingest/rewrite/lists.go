@@ -48,6 +48,9 @@ func (rw *Rewriter) checkInsertedEntries(
 		expr.WarningsOf(ctx).Add(expr.Warning{Code: "entries-unmatched", Message: fmt.Sprintf("%d of the entries %s "+
 			"nobody so far; %s", *n, plural.Pick(*n, "matches", "match"), roster.UnmatchedAdvice)})
 	}
+	if text := change.PartialWarning(); text != "" {
+		expr.WarningsOf(ctx).Add(expr.Warning{Code: "entries-unmatched", Message: text})
+	}
 	return nil
 }
 

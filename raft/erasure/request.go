@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/fhir"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -51,7 +52,11 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 	r.mixed = slices.ContainsFunc(tables, func(t *schema.Table) bool { return t.Subject.PerSource })
 	r.policy, r.hasher = policy, newList(keyOf(snap), nil)
 	r.hasher.probes = InPlace(snap)
-	r.List = newList(r.hasher.key, r.entriesOf(r.spellOut(sources.TwinsIn(snap), subjects)))
+	people, err := withReferences(snap, r.spellOut(sources.TwinsIn(snap), subjects))
+	if err != nil {
+		return nil, err
+	}
+	r.List = newList(r.hasher.key, r.entriesOf(people))
 	return r, nil
 }
 
@@ -135,6 +140,22 @@ func (r *Request) spellOut(twins *sources.Twins, subjects []Subject) (all []requ
 		}
 	}
 	return all
+}
+
+// withReferences repeats each subject that is a FHIR reference in the other spellings under which loads store it.
+func withReferences(snap *catalog.Snapshot, subjects []requested) ([]requested, error) {
+	all := slices.Clone(subjects)
+	servers, damage := fhir.ServersIn(snap)
+	for _, s := range subjects {
+		identifier := string(subject.Canonical([]byte(s.Identifier)))
+		if _, isReference := fhir.Parse(identifier); isReference && damage != nil {
+			return nil, damage
+		}
+		for _, other := range servers.Spellings(s.Source, identifier) {
+			all = append(all, requested{Subject{Identifier: other.Identifier, Source: s.Source}, s.position})
+		}
+	}
+	return all, nil
 }
 
 // Spelling is a stored cell that matched an entry without being its text. It exists only in memory and between nodes.

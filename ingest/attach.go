@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest/attach"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -16,9 +17,16 @@ func (l *Loader) Attach(ctx context.Context, req *attach.Request) (*attach.Resul
 	return l.attach(ctx, func() (*attach.Request, error) { return req, nil })
 }
 
-// Reattach refreshes an attached table from its location, with the options that it has.
-func (l *Loader) Reattach(ctx context.Context, table string) (*attach.Result, error) {
-	return l.attach(ctx, func() (*attach.Request, error) { return l.RefreshRequest(ctx, table) })
+// Reattach refreshes an attached table from its location, with the options that it has. cond may be nil.
+func (l *Loader) Reattach(ctx context.Context, table string, cond *catalog.Condition) (*attach.Result, error) {
+	return l.attach(ctx, func() (*attach.Request, error) {
+		req, err := l.RefreshRequest(ctx, table)
+		if err != nil {
+			return nil, err
+		}
+		req.If = cond
+		return req, nil
+	})
 }
 
 // RefreshRequest returns what Reattach would attach, if the caller may do that.

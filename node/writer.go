@@ -69,7 +69,7 @@ func (w writer) Reattach(ctx context.Context, table string, dryRun bool) (*plann
 		return nil, err
 	}
 
-	r, err := w.loader.Reattach(ctx, table)
+	r, err := w.loader.Reattach(ctx, table, nil)
 	if err != nil {
 		return nil, err
 	}

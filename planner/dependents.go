@@ -221,7 +221,8 @@ func (s *execution) newProbe(snap *catalog.Snapshot, reader access.Principal, re
 		policy = s.policies.Policy(snap)
 	}
 	probe := &execution{
-		Engine: s.Engine, req: req, id: s.id, started: s.started, ctx: expr.WithWarnings(s.ctx, env.Warnings),
+		Engine: s.Engine, catalog: s.catalog, accounts: s.accounts,
+		req: req, id: s.id, started: s.started, ctx: expr.WithWarnings(s.ctx, env.Warnings),
 		end: func() {}, snap: snap, env: env, planOnly: true, session: &sessions.State{},
 		principal: reader, guard: guard.New(policy.For(reader).InDatabase(req.Database), snap), meter: &meter{},
 	}

@@ -51,6 +51,11 @@ type execution struct {
 	tracker *activity.Tracker
 	shape   string // see statementShape; empty until it is needed
 
+	// The engine's catalog and accounts, which applyPrecondition binds to the statement's condition.
+	catalog   Catalog
+	accounts  *access.Store
+	condition *catalog.Condition // of Request.IfMatch, or nil
+
 	principal access.Principal
 	guard     *guard.Resolver
 	footprint *Footprint
@@ -105,13 +110,15 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 
 	now := e.now()
 	s := &execution{
-		Engine:  e,
-		req:     req,
-		id:      schema.NewID(),
-		seed:    rand.Uint64(),
-		started: now,
-		env:     &expr.Env{Zone: zone, Now: now.UnixMicro()},
-		session: cmp.Or(req.Session, &sessions.State{}),
+		Engine:   e,
+		catalog:  e.catalog,
+		accounts: e.accounts,
+		req:      req,
+		id:       schema.NewID(),
+		seed:     rand.Uint64(),
+		started:  now,
+		env:      &expr.Env{Zone: zone, Now: now.UnixMicro()},
+		session:  cmp.Or(req.Session, &sessions.State{}),
 
 		principal: withSessionRoles(principalOf(ctx, req), req.Session),
 		footprint: cmp.Or(req.Footprint, &Footprint{}),

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"context"
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -32,8 +33,21 @@ func (s *execution) applyPrecondition(stmt sqlparse.Statement) error {
 	if !strings.Contains(s.req.IfMatch, tag) || !exists && address.Kind == "" {
 		return catalog.ErrDefinitionChanged("the definition")
 	}
-	s.ctx = catalog.WithCondition(s.ctx, &catalog.Condition{Address: address, ETag: tag, Enforced: true})
+	s.condition = &catalog.Condition{Address: address, ETag: tag, Enforced: true}
+	s.catalog = conditionalCatalog{s.catalog, s.condition}
+	if s.accounts != nil {
+		s.accounts = s.accounts.If(s.condition)
+	}
 	return nil
+}
+
+type conditionalCatalog struct {
+	Catalog
+	condition *catalog.Condition
+}
+
+func (c conditionalCatalog) Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
+	return c.condition.Propose(ctx, c.Catalog, cmd)
 }
 
 // changesSavedDefinition reports whether the statement hands its precondition to package saved.

@@ -19,7 +19,10 @@ type Obstacle struct {
 func (e *Engine) ObstacleFor(ctx context.Context, asker, reader *access.Rights, sql string) *Obstacle {
 	snap := e.catalog.Snapshot()
 	bindAs := func(rights *access.Rights) (*execution, error) {
-		s := &execution{Engine: e, ctx: ctx, env: &expr.Env{}, guard: guard.New(rights, snap)}
+		s := &execution{
+			Engine: e, catalog: e.catalog, accounts: e.accounts,
+			ctx: ctx, env: &expr.Env{}, guard: guard.New(rights, snap),
+		}
 		probe := s.newProbe(snap, rights.Principal(), &Request{SQL: sql})
 		probe.guard, probe.footprint.guard = s.guard, s.guard // a role has rights, but no principal that leads to them
 		probe.findPayer()

@@ -59,7 +59,7 @@ func (st storingStatement) Reads() store.Reads {
 }
 
 func (st storingStatement) HasOlderNode() bool {
-	cluster, ok := st.exec.catalog.(interface {
+	cluster, ok := st.exec.Engine.catalog.(interface {
 		CheckLevel(context.Context, catalog.Level) error
 	})
 	needed := catalog.CapCarriedSubjects.Level()

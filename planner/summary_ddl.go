@@ -186,7 +186,14 @@ func (d *ddlHandler) untilCommitted(attempt func() (*Result, error)) (*Result, e
 		}
 		s.pinNewest()
 
+		// The writer's command expects the version that is pinned here, so that one must meet the condition.
+		if err := s.condition.Check(s.snap); err != nil {
+			return nil, err
+		}
 		res, err := attempt()
+		if errs.Is(err, errs.Conflict) {
+			err = cmp.Or(s.condition.Check(s.catalog.Snapshot()), err)
+		}
 		if err == nil || codeOf(err) != "summary-changed" || i == maxRefreshAttempts {
 			return res, err
 		}

@@ -82,7 +82,7 @@ func (s *execution) exposureAdded(after *catalog.Snapshot, accounts []string) (w
 // ExposureAdded gives the warnings of GRANT for a change of access that was made without SQL, since a snapshot. The
 // caller must have checked that its principal is an administrator.
 func (e *Engine) ExposureAdded(ctx context.Context, before *catalog.Snapshot, accounts []string) []Warning {
-	s := &execution{Engine: e, ctx: ctx, env: &expr.Env{}}
+	s := &execution{Engine: e, catalog: e.catalog, accounts: e.accounts, ctx: ctx, env: &expr.Env{}}
 	s.guard = guard.New(new(access.Cache).Policy(before).For(anyReader()), before)
 	return s.exposureAdded(e.catalog.Snapshot(), accounts)
 }

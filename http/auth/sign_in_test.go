@@ -106,17 +106,17 @@ func TestStrictSignIn(t *testing.T) {
 		r.passwordAlone(remote, "")
 
 		strict := access.SignInRules{Strict: true}
-		wantCode(t, r.SetSignInRules(r.as(id), strict, true), "access-denied")
-		wantCode(t, r.SetSignInRules(root, strict, false), "passwords-in-use")
-		must(t, r.SetSignInRules(root, strict, true))
+		wantCode(t, r.SetSignInRules(r.as(id), strict, true, nil), "access-denied")
+		wantCode(t, r.SetSignInRules(root, strict, false, nil), "passwords-in-use")
+		must(t, r.SetSignInRules(root, strict, true, nil))
 		r.passwordAlone(remote, "token-required")
 		r.signIn(api.Login{}, remote, api.CodeEnrollmentRequired)
 		r.verify(session, remote, "")
 		r.verify(token, remote, "")
 
-		must(t, r.SetSignInRules(root, access.SignInRules{}, false))
+		must(t, r.SetSignInRules(root, access.SignInRules{}, false, nil))
 		r.setPassword("password")
-		must(t, r.SetSignInRules(root, strict, true))
+		must(t, r.SetSignInRules(root, strict, true, nil))
 		req := api.Login{Password: "password", NewFactor: r.newFactor()}
 		r.signIn(req, remote, api.CodeNewPasswordRequired)
 		req.NewPassword = "Password1"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -40,7 +41,10 @@ func (s *Service) PasswordPrograms(ctx context.Context) []api.PasswordProgram {
 }
 
 // SetSignInRules replaces the rules. Without force, it does not turn strict sign-in on while programs use passwords.
-func (s *Service) SetSignInRules(ctx context.Context, rules access.SignInRules, force bool) error {
+// cond may be nil.
+func (s *Service) SetSignInRules(
+	ctx context.Context, rules access.SignInRules, force bool, cond *catalog.Condition,
+) error {
 	if err := cmp.Or(s.cfg.Store.Rights(ctx).Can(access.Administer), s.cfg.Catalog.Barrier(ctx)); err != nil {
 		return err
 	}
@@ -57,5 +61,5 @@ func (s *Service) SetSignInRules(ctx context.Context, rules access.SignInRules, 
 		return errs.New(errs.Conflict, "passwords-in-use", "strict sign-in would stop programs that use a password: %s",
 			strings.Join(names, ", ")).WithHint("give each a token, and then run assay user strict on --force")
 	}
-	return s.cfg.Store.SetSignInRules(ctx, rules)
+	return s.cfg.Store.If(cond).SetSignInRules(ctx, rules)
 }

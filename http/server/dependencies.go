@@ -72,7 +72,7 @@ type Loader interface {
 	CheckMapping(ctx context.Context, t *schema.Table) error
 	// Attach creates a table from external Parquet files without copying them.
 	Attach(ctx context.Context, req *attach.Request) (*attach.Result, error)
-	Reattach(ctx context.Context, table string) (*attach.Result, error)
+	Reattach(ctx context.Context, table string, cond *catalog.Condition) (*attach.Result, error)
 }
 
 // Rewriter changes stored rows. It is safe for concurrent use.

@@ -52,7 +52,7 @@ func (h accountHandlers) routes() []route {
 func (h accountHandlers) policy() *access.Policy { return h.auth.Store().Policy() }
 
 func (h accountHandlers) edit(r *http.Request, change func(*access.Edit) error) error {
-	return h.auth.Store().Update(r.Context(), change)
+	return h.auth.Store().If(conditionOf(r)).Update(r.Context(), change)
 }
 
 // apply makes a change as its SQL statement would, and sends that statement's warnings as headers.

@@ -48,7 +48,7 @@ func (h tableHandlers) attachOrRefresh(r *http.Request, body *api.AttachRequest)
 	name := r.PathValue("t")
 	if body.Location == "" {
 		if t, err := callerOf(r).Table(name); err == nil && t.IsAttached() && reflect.ValueOf(*body).IsZero() {
-			return h.loader.Reattach(r.Context(), name)
+			return h.loader.Reattach(r.Context(), name, conditionOf(r))
 		}
 		return nil, errs.New(errs.Invalid, "no-location", "location is required").
 			WithHint(`send {"location":"file:///DIR/"} or an s3://BUCKET/PREFIX/; {} refreshes an attached table`)
@@ -58,7 +58,7 @@ func (h tableHandlers) attachOrRefresh(r *http.Request, body *api.AttachRequest)
 		return nil, err
 	}
 	return h.loader.Attach(r.Context(), &attach.Request{
-		Table: name, Location: body.Location, Format: body.Format,
+		Table: name, Location: body.Location, Format: body.Format, If: conditionOf(r),
 		Options: schema.AttachOptions{
 			Exclude: body.Exclude, Columns: body.Columns, TimeZone: body.TimeZone, Subseconds: body.Subseconds,
 			Hex: body.Hex, PartitionTypes: body.PartitionTypes,

@@ -86,7 +86,7 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	doc := catalog.Document{Kind: check.ChecksKind, Table: t.ID, Body: c.Body()}
-	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+	if err := tables.PutDocument(r.Context(), conditionOf(r).On(h.catalog), doc); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, checksResponse{c, false})
@@ -100,6 +100,6 @@ func deleteDocument(cat Catalog, kind string) handlerFunc {
 			return err
 		}
 
-		return writeDone(w, tables.DeleteDocument(r.Context(), cat, kind, t.ID, ""))
+		return writeDone(w, tables.DeleteDocument(r.Context(), conditionOf(r).On(cat), kind, t.ID, ""))
 	}
 }

@@ -133,7 +133,7 @@ func (h coverageHandlers) putExpectations(w http.ResponseWriter, r *http.Request
 	}
 
 	doc := catalog.Document{Kind: coverage.Kind, Table: t.ID, Body: e.Body()}
-	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+	if err := tables.PutDocument(r.Context(), conditionOf(r).On(h.catalog), doc); err != nil {
 		return err
 	}
 	setQuestions(w, sources.Question(h.catalog.Snapshot(), e.Sources...))

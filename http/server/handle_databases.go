@@ -102,7 +102,7 @@ func (h databaseHandlers) create(w http.ResponseWriter, r *http.Request) error {
 
 func (h databaseHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 	drop := func(e *access.Edit) error { return e.DropDatabase(r.PathValue("name")) }
-	return writeDone(w, h.access.Update(r.Context(), drop))
+	return writeDone(w, h.access.If(conditionOf(r)).Update(r.Context(), drop))
 }
 
 func (h databaseHandlers) describe(r *http.Request, name string) (v api.Database) {
@@ -135,7 +135,7 @@ func (h databaseHandlers) setQuota(w http.ResponseWriter, r *http.Request) error
 		return errs.New(errs.Invalid, "bad-limit", "a quota needs max_storage_bytes, and either a database or a source")
 	}
 
-	err := h.access.Update(r.Context(), func(e *access.Edit) error {
+	err := h.access.If(conditionOf(r)).Update(r.Context(), func(e *access.Edit) error {
 		if req.Source != "" {
 			return e.SetSourceQuota(req.Source, *req.MaxStorageBytes)
 		}

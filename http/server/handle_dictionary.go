@@ -93,7 +93,7 @@ func (h dictionaryHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := dictionary.CheckOpening(readerOf(r, h.catalog), t, entry); err != nil {
 		return err
 	}
-	if err := tables.PutEntry(r.Context(), h.catalog, t, entry); err != nil {
+	if err := tables.PutEntry(r.Context(), conditionOf(r).On(h.catalog), t, entry); err != nil {
 		return err
 	}
 	return h.get(w, r)

@@ -72,7 +72,7 @@ func (h lifecycleHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if dryRun {
 		_, report, err = lifecycle.Propose(snap, t, limits, time.Now())
 	} else {
-		report, err = lifecycle.Set(r.Context(), h.catalog, t, limits, q.text("confirm"))
+		report, err = lifecycle.Set(r.Context(), conditionOf(r).On(h.catalog), t, limits, q.text("confirm"))
 	}
 	if err != nil {
 		return err

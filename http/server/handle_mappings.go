@@ -127,7 +127,7 @@ func (h mappingHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	d := catalog.Document{Kind: profile.MappingKind, Table: t.ID, Name: sourceOf(r), Body: m.Encode()}
-	if err := tables.PutDocument(r.Context(), h.catalog, d); err != nil {
+	if err := tables.PutDocument(r.Context(), conditionOf(r).On(h.catalog), d); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, mappingResponse{t.Name, r.PathValue("source"), m})
@@ -139,7 +139,8 @@ func (h mappingHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	return writeDone(w, tables.DeleteDocument(r.Context(), h.catalog, profile.MappingKind, t.ID, sourceOf(r)))
+	to := conditionOf(r).On(h.catalog)
+	return writeDone(w, tables.DeleteDocument(r.Context(), to, profile.MappingKind, t.ID, sourceOf(r)))
 }
 
 // anySource names the default mapping, used by sources that have none of their own.

@@ -91,7 +91,7 @@ func (h measureHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &c); err != nil {
 		return err
 	}
-	if err := measure.Declare(r.Context(), h.catalog, t, c); err != nil {
+	if err := measure.Declare(r.Context(), conditionOf(r).On(h.catalog), t, c); err != nil {
 		return err
 	}
 	return h.get(w, r)
@@ -102,7 +102,7 @@ func (h measureHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeDone(w, measure.Undeclare(r.Context(), h.catalog, t))
+	return writeDone(w, measure.Undeclare(r.Context(), conditionOf(r).On(h.catalog), t))
 }
 
 // propose reads its sample with a statement, so the caller's masks, policies and budget apply.

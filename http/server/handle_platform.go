@@ -50,7 +50,7 @@ func (h platformHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &settings); err != nil {
 		return err
 	}
-	if err := platform.Set(r.Context(), h.catalog, settings); err != nil {
+	if err := platform.Set(r.Context(), conditionOf(r).On(h.catalog), settings); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, settings)

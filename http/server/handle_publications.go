@@ -127,7 +127,7 @@ func (h publicationHandlers) put(w http.ResponseWriter, r *http.Request) error {
 			WithHint(`send {"published":true} or {"published":false}`)
 	}
 
-	if err := lakeview.SetPublished(r.Context(), h.catalog, t, *change.Published); err != nil {
+	if err := lakeview.SetPublished(r.Context(), conditionOf(r).On(h.catalog), t, *change.Published); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, api.Publication{Table: t.Name, Published: *change.Published})

@@ -42,7 +42,8 @@ func (h accountHandlers) putSignInRules(w http.ResponseWriter, r *http.Request) 
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
 	}
-	if err := h.auth.SetSignInRules(r.Context(), access.SignInRules(req.SignInRules), req.Force); err != nil {
+	rules := access.SignInRules(req.SignInRules)
+	if err := h.auth.SetSignInRules(r.Context(), rules, req.Force, conditionOf(r)); err != nil {
 		return err
 	}
 	return h.getSignInRules(w, r)

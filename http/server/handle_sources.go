@@ -153,7 +153,7 @@ func (h sourceHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	twins := sources.QuestionTwins(h.access.Catalog().Snapshot(), []sources.Source{entry})
-	if err := sources.Put(r.Context(), h.access, entry); err != nil {
+	if err := sources.Put(r.Context(), h.access.If(conditionOf(r)), entry); err != nil {
 		return err
 	}
 	setQuestions(w, twins)
@@ -172,7 +172,7 @@ func setQuestions(w http.ResponseWriter, questions []string) {
 }
 
 func (h sourceHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	return writeDone(w, sources.Delete(r.Context(), h.access, r.PathValue("source")))
+	return writeDone(w, sources.Delete(r.Context(), h.access.If(conditionOf(r)), r.PathValue("source")))
 }
 
 func (h sourceHandlers) importFile(w http.ResponseWriter, r *http.Request) error {
@@ -213,7 +213,7 @@ func (h sourceHandlers) importFile(w http.ResponseWriter, r *http.Request) error
 
 	err = cmp.Or(sources.CheckRoom(snap, changes), sources.CheckTwins(snap, callerOf(r).Rights, changes))
 	if err == nil && !dryRun && len(changes) > 0 {
-		err = sources.Put(r.Context(), h.access, changes...)
+		err = sources.Put(r.Context(), h.access.If(conditionOf(r)), changes...)
 	}
 	if err != nil {
 		return err

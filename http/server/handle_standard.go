@@ -138,7 +138,8 @@ func (h standardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 
-	if err := measure.Standardize(r.Context(), h.catalog, t, s, caller.Principal().UserID); err != nil {
+	to := conditionOf(r).On(h.catalog)
+	if err := measure.Standardize(r.Context(), to, t, s, caller.Principal().UserID); err != nil {
 		return err
 	}
 	s, _ = measure.StandardOf(h.catalog.Snapshot(), t)
@@ -150,7 +151,7 @@ func (h standardHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeDone(w, measure.Unstandardize(r.Context(), h.catalog, t))
+	return writeDone(w, measure.Unstandardize(r.Context(), conditionOf(r).On(h.catalog), t))
 }
 
 // reportRequest is a request for a report on a table that has a declaration.

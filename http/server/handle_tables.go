@@ -171,7 +171,7 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
 	def.Complete = func(t *schema.Table) error { return h.protect(w, r, t) }
 	ctx := tables.ApprovingReused(r.Context(), body.Key != nil && body.Key.ApproveReused)
-	created, err := tables.Put(ctx, h.catalog, name, def)
+	created, err := tables.Put(ctx, conditionOf(r).On(h.catalog), name, def)
 	if err != nil {
 		return err
 	}
@@ -211,7 +211,7 @@ func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	return writeDone(w, tables.Drop(r.Context(), h.catalog, r.PathValue("t")))
+	return writeDone(w, tables.Drop(r.Context(), conditionOf(r).On(h.catalog), r.PathValue("t")))
 }
 
 // protect gives a new table what comes with its name, and provides what a protected one needs.

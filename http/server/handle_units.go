@@ -84,7 +84,7 @@ func (h unitHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	doc := catalog.Document{Kind: unitsKind, Table: t.ID, Body: string(api.MustMarshal(units))}
-	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+	if err := tables.PutDocument(r.Context(), conditionOf(r).On(h.catalog), doc); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, units)

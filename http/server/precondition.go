@@ -2,6 +2,7 @@ package server
 
 import (
 	"net/http"
+	"sync"
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
@@ -27,6 +28,7 @@ func withPreconditionStatus(err error) error {
 // package saved count their versions, and their handlers pass it the same headers.
 func withVersions(routes []route, cat access.Catalog) []route {
 	addresses := definitionAddresses()
+	turn := new(sync.Mutex)
 	writers := map[string]gate.Rule{}
 	for _, rt := range routes {
 		if rt.method != http.MethodGet {
@@ -36,7 +38,7 @@ func withVersions(routes []route, cat access.Catalog) []route {
 
 	for i := range routes {
 		rt := &routes[i]
-		v := versioned{catalog: cat, locate: addresses[rt.path], writer: writers[rt.path], next: rt.handle}
+		v := versioned{catalog: cat, locate: addresses[rt.path], writer: writers[rt.path], next: rt.handle, turn: turn}
 		if v.locate == nil {
 			continue
 		}
@@ -48,12 +50,16 @@ func withVersions(routes []route, cat access.Catalog) []route {
 	return routes
 }
 
-// versioned wraps one handler of a definition.
+// conditionOf returns the condition of a request that changes a definition, or nil.
+func conditionOf(r *http.Request) *catalog.Condition { return stateOf(r).version }
+
+// versioned wraps one handler of a definition. That must write under conditionOf its request.
 type versioned struct {
 	catalog access.Catalog
 	locate  locator
 	writer  gate.Rule // who may change the definition
 	next    handlerFunc
+	turn    *sync.Mutex // see catalog.Condition.Turn
 }
 
 // read takes the ETag before the handler reads, so it is never newer than the answer. Only those who may change the
@@ -89,7 +95,6 @@ func (v versioned) write(w http.ResponseWriter, r *http.Request) error {
 	if err := pre.Check(tag, exists || address.List, "the definition"); err != nil {
 		return err
 	}
-	condition := &catalog.Condition{Address: address, ETag: tag, Enforced: conditional}
-	stateOf(r).version = condition
-	return v.next(w, r.WithContext(catalog.WithCondition(r.Context(), condition)))
+	stateOf(r).version = &catalog.Condition{Address: address, ETag: tag, Enforced: conditional, Turn: v.turn}
+	return v.next(w, r)
 }

@@ -26,6 +26,8 @@ func TestEveryDefinitionIsSavedOnCondition(t *testing.T) {
 		{"/v1/limits", `{"grantee":"r","limits":{"bytes_per_hour":#}}`},
 		{"/v1/quotas", `{"source":"H9","max_storage_bytes":#}`},
 		{"/v1/sources/H1", `{"name":"#"}`},
+		{"/v1/sources", "POST /v1/sources code,name\nH7,n#\n"},
+		{labs + "/dictionary", `{"comment":"#"}`},
 		{labs, `{"codec":"snappy"}`},
 		{labs, sql + "ALTER TABLE labs ADD c# INT"},
 		{labs + "/checks", `{"rows_change":0.0#}`},
@@ -62,9 +64,13 @@ func TestEveryDefinitionIsSavedOnCondition(t *testing.T) {
 		{labs + "/measure", `{"test":"site","value":"crp"}`},
 		{labs + "/standard", `{}`},
 		{labs + "/publication", `{"published":false}`},
+		{"/v1/platform", `{"time_zone":"Europe/Vienna"}`},
+		{"/v1/sign-in", `{"strict":true,"force":true}`},
 	} {
 		v := c.as("file", "If-Match", c.etag(d.path))
-		v.expect("PUT "+d.path+" "+d.body, 200, "")
+		if a := c.send(t, "PUT", d.path, d.body, v.header...); a.status != 200 || a.header.Get("ETag") != c.etag(d.path) {
+			t.Errorf("%s answers %d %s, with the ETag %s", d.path, a.status, a.body, a.header.Get("ETag"))
+		}
 		v.expect("PUT "+d.path+" "+d.body, 412, "definition-changed")
 	}
 

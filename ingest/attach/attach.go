@@ -26,6 +26,7 @@ type Request struct {
 	Location string // file or s3 URL of a file or directory
 	Format   string // delta or iceberg to insist on one; empty or parquet to detect it
 	Options  schema.AttachOptions
+	If       *catalog.Condition // on the table's definition; may be nil
 
 	refreshes *schema.Table // the version that the fields above come from, if any
 }
@@ -85,7 +86,7 @@ func Attach(ctx context.Context, cat Catalog, surveyor Surveyor, req *Request) (
 		return nil, err
 	}
 
-	a := attachment{survey: survey{choices: choices}, catalog: cat, req: req, started: time.Now()}
+	a := attachment{survey: survey{choices: choices}, catalog: req.If.On(cat), req: req, started: time.Now()}
 	if err := a.findTable(); err != nil {
 		return nil, err
 	}

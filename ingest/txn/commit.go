@@ -48,12 +48,7 @@ func (tx *Tx) commitOne(ctx context.Context, cmd catalog.Command) (catalog.Resul
 			return res, err
 		}
 	}
-
-	// The log will only see a Supersede, in which it would not find the definition that an If-Match is about.
-	withKeys := func(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
-		return tx.compareAndPropose(ctx, t, []catalog.Command{cmd})
-	}
-	return tx.committer.conditions.Propose(ctx, cmd, snapshot, withKeys)
+	return tx.compareAndPropose(ctx, t, []catalog.Command{cmd})
 }
 
 // propose checks a mapping table, and hands the finished command to the outer transaction or the catalog.

@@ -36,9 +36,8 @@ type Committer struct {
 	cfg  Config
 	keys *keys.Comparer
 
-	comparing  slots.Locks // by table, so that this node's comparisons do not keep overtaking each other
-	mappings   sync.Mutex  // held from the check of a mapping table to its commit
-	conditions catalog.ConditionGate
+	comparing slots.Locks // by table, so that this node's comparisons do not keep overtaking each other
+	mappings  sync.Mutex  // held from the check of a mapping table to its commit
 }
 
 // New returns a Committer.

@@ -90,7 +90,7 @@ func TestIfMatchGuardsAChangeOfKey(t *testing.T) {
 		cond := &catalog.Condition{Address: address, ETag: stale + tag, Enforced: true}
 
 		def := &tables.Definition{Key: &tables.Key{Columns: []string{"id"}}}
-		_, err := tables.Put(catalog.WithCondition(t.Context(), cond), s.Committer(), "labs", def)
+		_, err := tables.Put(t.Context(), cond.On(s.Committer()), "labs", def)
 		now, _ := s.Log.Snapshot().ETag(address)
 		if ingesttest.Code(err) != want || s.Table().HasKey() != (want == "") || cond.ETag != stale+now {
 			t.Errorf("%q: ETag %s, stored %s: %v", stale, cond.ETag, now, err)

@@ -40,13 +40,32 @@ type Store struct {
 	Guesses   *throttle.Limiter // of passwords and codes; likewise
 
 	catalog Catalog
-	cache   Cache
+	cache   *Cache
 	editing chan struct{} // a mutex that spares local edits from conflicting with each other
 }
 
 // NewStore returns a store.
 func NewStore(cat Catalog) *Store {
-	return &Store{Guesses: new(throttle.Limiter), catalog: cat, editing: make(chan struct{}, 1)}
+	return &Store{Guesses: new(throttle.Limiter), catalog: cat, cache: new(Cache), editing: make(chan struct{}, 1)}
+}
+
+// If returns the store for one request, whose writes depend on a condition. For a nil Condition that is s.
+func (s *Store) If(c *catalog.Condition) *Store {
+	if c == nil {
+		return s
+	}
+	bound := *s
+	bound.catalog = conditional{s.catalog, c}
+	return &bound
+}
+
+type conditional struct {
+	Catalog
+	condition *catalog.Condition
+}
+
+func (c conditional) Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
+	return c.condition.Propose(ctx, c.Catalog, cmd)
 }
 
 // Catalog returns the catalog that holds the policy.

@@ -9,19 +9,22 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Condition follows the version of one definition through a request. It travels in the context, so that it reaches the
-// command that stores the definition, whichever package builds that.
+// Condition follows the version of one definition through a request, which proposes its commands with
+// Condition.Propose. Proposals for its address must not be concurrent.
 type Condition struct {
 	Address  Address
 	ETag     string // of what the request has read, and then of what it has written
 	Enforced bool   // a write fails with the code "definition-changed" if anything else is stored
+
+	// Below LevelKinds no command can expect a document, so a node's conditional writes take turns with this lock. It
+	// may be nil if the address is no document.
+	Turn *sync.Mutex
 }
 
-type conditionKey struct{}
-
-// WithCondition returns a context whose proposals keep c up to date. Those for its address must not be concurrent.
-func WithCondition(ctx context.Context, c *Condition) context.Context {
-	return context.WithValue(ctx, conditionKey{}, c)
+// Writer commits commands.
+type Writer interface {
+	Snapshot() *Snapshot
+	Propose(ctx context.Context, c Command) (Result, error)
 }
 
 // ErrDefinitionChanged reports that a change was meant for another version of something.
@@ -30,45 +33,57 @@ func ErrDefinitionChanged(what string) error {
 		WithHint("read it again")
 }
 
-// ConditionGate applies the Conditions of a node's proposals. The zero value is ready for concurrent use.
-type ConditionGate struct {
-	// Below LevelKinds no command can expect a document, so the conditional writes of a node take turns instead.
-	turn sync.Mutex
+// On returns a Writer that proposes to p under the condition. For a nil Condition that is p.
+func (c *Condition) On(p Writer) Writer {
+	if c == nil {
+		return p
+	}
+	return conditional{p, c}
 }
 
-// Propose calls propose, with the context's Condition as a part of the command if that writes its address.
-func (g *ConditionGate) Propose(
-	ctx context.Context, c Command, snapshot func() *Snapshot, propose func(context.Context, Command) (Result, error),
-) (Result, error) {
-	cond, ok := ctx.Value(conditionKey{}).(*Condition)
-	if !ok || !cond.Address.isWrittenBy(c) {
-		return propose(ctx, c)
+type conditional struct {
+	Writer
+	condition *Condition
+}
+
+func (p conditional) Propose(ctx context.Context, cmd Command) (Result, error) {
+	return p.condition.Propose(ctx, p.Writer, cmd)
+}
+
+// Propose commits a command. If that writes the condition's address, the condition becomes a part of it.
+func (c *Condition) Propose(ctx context.Context, to Writer, cmd Command) (Result, error) {
+	if !c.Address.isWrittenBy(cmd) {
+		return to.Propose(ctx, cmd)
 	}
-	if cond.Enforced && cond.Address.Table != 0 && !snapshot().Has(CapConditionalDocuments) {
-		g.turn.Lock()
-		defer g.turn.Unlock()
+	if c.Enforced && c.Address.Table != 0 && !to.Snapshot().Has(CapConditionalDocuments) {
+		c.Turn.Lock()
+		defer c.Turn.Unlock()
 	}
 
-	before := snapshot()
-	if err := cond.check(before); err != nil {
+	before := to.Snapshot()
+	if err := c.Check(before); err != nil {
 		return Result{}, err
 	}
-	if cond.Enforced {
-		cond.Address.expectIn(c, before)
+	if c.Enforced {
+		c.Address.expectIn(cmd, before)
 	}
 
-	res, err := propose(ctx, c)
+	res, err := to.Propose(ctx, cmd)
 	if errs.Is(err, errs.Conflict) {
-		return res, cmp.Or(cond.check(snapshot()), err)
+		return res, cmp.Or(c.Check(to.Snapshot()), err)
 	} else if err != nil {
 		return res, err
 	}
-	cond.advance(before, c, res)
+	c.advance(before, cmd, res)
 	return res, nil
 }
 
-func (c *Condition) check(snap *Snapshot) error {
-	if tag, _ := snap.ETag(c.Address); c.Enforced && tag != c.ETag {
+// Check fails if the condition is enforced, and a snapshot holds another version. c may be nil.
+func (c *Condition) Check(snap *Snapshot) error {
+	if c == nil || !c.Enforced {
+		return nil
+	}
+	if tag, _ := snap.ETag(c.Address); tag != c.ETag {
 		return ErrDefinitionChanged("the definition")
 	}
 	return nil

@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"context"
+	"sync"
 	"testing"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -24,31 +25,39 @@ func TestConditionIsCheckedByTheMachine(t *testing.T) {
 		{Kind: catalog.SourceKind, List: true}: record,
 	} {
 		log := catalogtest.New()
-		apply := func(ctx context.Context, c catalog.Command) {
-			if _, err := log.Propose(ctx, c); err != nil {
+		apply := func(to catalog.Writer, c catalog.Command) {
+			if _, err := to.Propose(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
 		}
 		columns := []schema.Column{{Name: "n", Type: schema.TypeInt64}}
-		apply(t.Context(), &catalog.PutTable{Table: schema.Table{Name: "t", Codec: schema.CodecZstd, Columns: columns}})
+		apply(log, &catalog.PutTable{Table: schema.Table{Name: "t", Codec: schema.CodecZstd, Columns: columns}})
 		tag, _ := log.Snapshot().ETag(address)
-		ctx := catalog.WithCondition(t.Context(), &catalog.Condition{Address: address, ETag: tag, Enforced: true})
+		cond := &catalog.Condition{Address: address, ETag: tag, Enforced: true, Turn: new(sync.Mutex)}
 
 		early := write("early")
-		apply(ctx, early)
+		apply(cond.On(log), early)
 		if catalog.RequiredLevel(catalog.Encode(early)) >= catalog.LevelKinds {
 			t.Errorf("%v: a condition would raise the format level", address)
 		}
-		apply(ctx, catalog.RaiseLevel(catalog.LevelKinds))
-		apply(ctx, write("later"))
+		apply(cond.On(log), catalog.RaiseLevel(catalog.LevelKinds))
+		apply(cond.On(log), write("later"))
 
-		overtaken := func(_ context.Context, c catalog.Command) (catalog.Result, error) {
-			apply(t.Context(), write("theirs"))
-			return log.Propose(t.Context(), c)
-		}
-		_, err := new(catalog.ConditionGate).Propose(ctx, write("mine"), log.Snapshot, overtaken)
+		rival := func() { apply(log, write("theirs")) }
+		_, err := cond.Propose(t.Context(), overtaken{log, rival}, write("mine"))
 		if e := errs.As(err); e == nil || e.Code != "definition-changed" {
 			t.Errorf("%v: got %v", address, err)
 		}
 	}
+}
+
+// overtaken lets a rival write just before each proposal.
+type overtaken struct {
+	catalog.Writer
+	rival func()
+}
+
+func (o overtaken) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
+	o.rival()
+	return o.Writer.Propose(ctx, c)
 }

@@ -40,7 +40,6 @@ type Log struct {
 	hold       electionHold
 	monitor    *monitor
 	membership *membership
-	conditions catalog.ConditionGate
 }
 
 // Snapshot returns the locally applied catalog.

@@ -20,14 +20,9 @@ import (
 //     deleting any files.
 //
 // If the command or a kind that it writes needs a higher format level, Propose first raises it; see RaiseLevel.
-// It obeys the context's [catalog.Condition].
 //
 // It refuses a command that would change a table with a key without comparing keys. Package ingest/txn commits those.
 func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
-	return l.conditions.Propose(ctx, c, l.Snapshot, l.proposeCommand)
-}
-
-func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Result, error) {
 	if err := l.Snapshot().CheckKeysCompared(c); err != nil {
 		return catalog.Result{}, err
 	}

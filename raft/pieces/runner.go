@@ -177,7 +177,7 @@ func (r *Runner) Cancel(id schema.ID) error {
 const recordTimeout = 10 * time.Second
 
 // update changes the record of a job, which is zero if there is none, and writes others with it. It has a context of
-// its own, because that of a job may have ended or carry a catalog.Condition.
+// its own, because that of a job may have ended.
 func (r *Runner) update(id schema.ID, change func(*Job) error, with ...catalog.Record) error {
 	ctx, cancel := context.WithTimeout(context.Background(), recordTimeout)
 	defer cancel()

@@ -18,8 +18,6 @@ type Log struct {
 	machine  *catalog.Machine
 	commands [][]byte // element i has catalog index i+1; nil once compacted
 	more     chan struct{}
-
-	conditions catalog.ConditionGate
 }
 
 // New returns an empty catalog.
@@ -29,11 +27,7 @@ func New() *Log { return &Log{machine: catalog.New(), more: make(chan struct{})}
 func (l *Log) Snapshot() *catalog.Snapshot { return l.machine.Snapshot() }
 
 // Propose applies a command, after raising the format level as far as its kinds need.
-func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
-	return l.conditions.Propose(ctx, c, l.Snapshot, l.propose)
-}
-
-func (l *Log) propose(_ context.Context, c catalog.Command) (catalog.Result, error) {
+func (l *Log) Propose(_ context.Context, c catalog.Command) (catalog.Result, error) {
 	level, err := catalog.CheckKinds(c)
 	if level > catalog.LevelUsers { // any record implies the level below
 		_, err = l.apply(catalog.RaiseLevel(level))

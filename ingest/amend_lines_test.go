@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -220,7 +221,7 @@ func TestEachLineIsCorrectedOnce(t *testing.T) {
 		model, live := map[int]int{}, map[int]*ingest.Receipt{} // the step of each line, the receipt of each step
 		for step := range 12 {
 			if undone := rng.IntN(step + 1); live[undone] != nil {
-				must(r.loader.Revert(t.Context(), live[undone].DeliveryID))
+				must(r.loader.Revert(t.Context(), live[undone].DeliveryID, txn.Choices{}))
 				delete(live, undone)
 				maps.DeleteFunc(model, func(_, by int) bool { return by == undone })
 			}

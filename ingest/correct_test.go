@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -78,7 +79,7 @@ func TestCellsAreCorrectedOnce(t *testing.T) {
 	last := must(r.correct(first, `{"line":4,"value":""},{"line":5,"cells":{"n":"4","DOSE":"4.5"}}`))
 	r.wantOpen(first, "")
 	r.wantRows("t", "010,1,1.00|020,2,2.50|030,NULL,3.00|040,4,4.50")
-	must(r.loader.Revert(t.Context(), last.Receipt.DeliveryID))
+	must(r.loader.Revert(t.Context(), last.Receipt.DeliveryID, txn.Choices{}))
 	r.wantOpen(first, "4 n=x|5 n=x")
 }
 

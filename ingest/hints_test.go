@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -338,7 +339,7 @@ func TestEveryHintWorks(t *testing.T) {
 			wantMention(t, f.answer, c.says)
 			f.loader = unlimited
 			if c.revert {
-				must(f.loader.Revert(t.Context(), f.last.DeliveryID))
+				must(f.loader.Revert(t.Context(), f.last.DeliveryID, txn.Choices{}))
 			}
 			if c.drop {
 				must(f.log.Propose(t.Context(), &catalog.DropTable{Name: "t", At: 1}))
@@ -409,7 +410,7 @@ func (f *hintFollower) runCommands() {
 		case "sql":
 			f.addCompanion(strings.Split(words[3], "`")[3])
 		case "delivery":
-			must(f.loader.Revert(f.t.Context(), must(schema.ParseID(words[3]))))
+			must(f.loader.Revert(f.t.Context(), must(schema.ParseID(words[3])), txn.Choices{}))
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (ld *load) proposeHold(
 }
 
 // Approve verifies a held delivery's files and commits it.
-func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*Receipt, error) {
+func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string, choices txn.Choices) (*Receipt, error) {
 	delivery = l.heldInPlaceOf(ctx, delivery)
 	if err := l.writer.Caller(ctx).Decide(delivery); err != nil {
 		return nil, err
@@ -63,7 +63,8 @@ func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*R
 		return nil, err
 	}
 	failpoint.Hit("approve/checked")
-	return l.decide(ctx, &catalog.DecideDelivery{Delivery: delivery, Approve: true, By: by, At: time.Now().UnixMicro()})
+	cmd := &catalog.DecideDelivery{Delivery: delivery, Approve: true, By: by, At: time.Now().UnixMicro()}
+	return l.decide(ctx, cmd, choices)
 }
 
 func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
@@ -129,12 +130,12 @@ func (l *Loader) Reject(ctx context.Context, delivery schema.ID, reason, by stri
 		Reason:   reason,
 		By:       by,
 		At:       time.Now().UnixMicro(),
-	})
+	}, txn.Choices{})
 }
 
-func (l *Loader) decide(ctx context.Context, cmd *catalog.DecideDelivery) (*Receipt, error) {
+func (l *Loader) decide(ctx context.Context, cmd *catalog.DecideDelivery, choices txn.Choices) (*Receipt, error) {
 	failpoint.Hit("decide/proposing")
-	res, err := l.proposeDecision(ctx, cmd)
+	res, err := l.proposeDecision(ctx, cmd, choices)
 	failpoint.Hit("decide/proposed")
 	if err != nil {
 		return nil, fmt.Errorf("decide on delivery %s: %w", cmd.Delivery, err)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -124,7 +125,7 @@ func TestKeysBeyondMemory(t *testing.T) {
 		t.Errorf("%+v", got.Results)
 	}
 
-	if _, err := r.loader.Revert(t.Context(), got.DeliveryID); err != nil || len(r.rows("labs")) != rows {
+	if _, err := r.loader.Revert(t.Context(), got.DeliveryID, txn.Choices{}); err != nil || len(r.rows("labs")) != rows {
 		t.Errorf("after the revert: %d rows, %v", len(r.rows("labs")), err)
 	}
 	if left, _ := os.ReadDir(filepath.Join(r.dir, "ingest")); len(left) > 0 {
@@ -145,7 +146,7 @@ func TestShelvesOutlastTheHistory(t *testing.T) {
 		if err != nil || len(res.Purged) == 0 {
 			t.Fatal(res, err)
 		}
-		if _, err := r.loader.Revert(t.Context(), receipt.DeliveryID); err != nil || len(r.rows("labs")) != 300*i {
+		if _, err := r.loader.Revert(t.Context(), receipt.DeliveryID, txn.Choices{}); err != nil || len(r.rows("labs")) != 300*i {
 			t.Fatalf("%d months have %d rows: %v", i, len(r.rows("labs")), err)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/ingest/txn"
 )
 
 // columnFile returns a file with an ID and the given cells, which are separated by |.
@@ -77,7 +79,7 @@ func TestNumbersAfterWords(t *testing.T) {
 		t.Errorf("sent again: %+v", again)
 	}
 
-	must(f.loader.Revert(t.Context(), f.mustSend("t", columnFile("7|8"), "").DeliveryID))
+	must(f.loader.Revert(t.Context(), f.mustSend("t", columnFile("7|8"), "").DeliveryID, txn.Choices{}))
 	want("clotted|?")
 
 	f.submit()

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -78,7 +79,7 @@ func TestSlots(t *testing.T) {
 	if forced.Duplicate || len(r.rows("labs")) != 1 {
 		t.Fatalf("forced: %+v, rows %v", forced, r.rows("labs"))
 	}
-	if _, err := r.loader.Revert(context.Background(), forced.DeliveryID); err != nil {
+	if _, err := r.loader.Revert(context.Background(), forced.DeliveryID, txn.Choices{}); err != nil {
 		t.Fatal(err)
 	}
 	if got := r.rows("labs"); len(got) != 2 {

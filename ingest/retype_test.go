@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -120,13 +121,13 @@ func TestRetypeWithLoadsAndReverts(t *testing.T) {
 	result := r.mustRetype("column=n&type=INT")
 	r.wantRows("t", "a,2|b,3")
 
-	_, err := r.loader.Rewriter().RevertChange(t.Context(), result.Change)
+	_, err := r.loader.Rewriter().RevertChange(t.Context(), result.Change, txn.Choices{})
 	_ = wantRefusal(t, err, "retyped")
-	_, err = r.loader.Revert(t.Context(), r.log.Snapshot().Slot(table.ID, "A", "")[0].ID)
+	_, err = r.loader.Revert(t.Context(), r.log.Snapshot().Slot(table.ID, "A", "")[0].ID, txn.Choices{})
 	_ = wantRefusal(t, err, "retyped")
 
-	must(r.loader.Revert(t.Context(), r.log.Snapshot().Slot(table.ID, "B", "")[0].ID))
-	must(r.loader.Revert(t.Context(), r.mustSend("t", "k,n\na,4\n", "source=A").DeliveryID))
+	must(r.loader.Revert(t.Context(), r.log.Snapshot().Slot(table.ID, "B", "")[0].ID, txn.Choices{}))
+	must(r.loader.Revert(t.Context(), r.mustSend("t", "k,n\na,4\n", "source=A").DeliveryID, txn.Choices{}))
 	r.wantRows("t", "a,2")
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,17 +17,17 @@ import (
 )
 
 // Revert withdraws a delivery, restores the ones it replaced, and returns its receipt.
-func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+func (l *Loader) Revert(ctx context.Context, delivery schema.ID, choices txn.Choices) (*Receipt, error) {
 	for {
 		id := l.AfterMoves(ctx, delivery)
-		r, err := l.revert(ctx, id)
+		r, err := l.revert(ctx, id, choices)
 		if !errs.Is(err, errs.Conflict) || l.AfterMoves(ctx, delivery) == id { // or a load has just moved its rows
 			return r, err
 		}
 	}
 }
 
-func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+func (l *Loader) revert(ctx context.Context, delivery schema.ID, choices txn.Choices) (*Receipt, error) {
 	caller := l.writer.Caller(ctx)
 	if err := caller.Revert(delivery); err != nil {
 		return nil, err
@@ -40,7 +41,7 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 		by := caller.Principal().Name
 		return l.decide(ctx, &catalog.DecideDelivery{
 			Delivery: delivery, Reason: "withdrawn by " + cmp.Or(by, "its sender"), By: by, At: time.Now().UnixMicro(),
-		})
+		}, choices)
 	}
 	before := l.cfg.Catalog.Snapshot()
 	table, _ := before.TableByID(d.Table)
@@ -52,7 +53,7 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	}
 
 	failpoint.Hit("revert/proposing")
-	res, err := l.revertExport(ctx, table, d)
+	res, err := l.revertExport(ctx, table, d, choices)
 	if err != nil {
 		return nil, fmt.Errorf("revert delivery %s: %w", delivery, err)
 	}
@@ -76,10 +77,12 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 
 // revertExport reverts a delivery together with the other months of its file. Reverting the version that a
 // statement has written undoes the statement there, as for any delivery.
-func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.Delivery) (catalog.Result, error) {
+func (l *Loader) revertExport(
+	ctx context.Context, t *schema.Table, d *catalog.Delivery, choices txn.Choices,
+) (catalog.Result, error) {
 	snap := l.cfg.Catalog.Snapshot()
 	if d.Export == "" || t == nil || snap.UndoesStatement(d) {
-		return l.proposeRevert(ctx, d)
+		return l.proposeRevert(ctx, d, choices)
 	}
 
 	now := time.Now().UnixMicro()
@@ -97,18 +100,18 @@ func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.D
 		commands = append(commands, &catalog.DecideDelivery{Delivery: id, Reason: "its export was reverted", At: now})
 	}
 
-	tx := l.committer.Begin()
+	tx := l.committer.With(choices).Begin()
 	tx.CompareKeysOf(t)
 	return tx.Commit(ctx, commands...)
 }
 
 // proposeRevert reverts d. Reverting a healed delivery brings its lost version back, so that is reverted as well.
-func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalog.Result, error) {
+func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery, choices txn.Choices) (catalog.Result, error) {
 	snap := l.cfg.Catalog.Snapshot()
 	cmd := &catalog.RevertDelivery{Delivery: d.ID, At: time.Now().UnixMicro()}
 	d = snap.BeforeMoves(d)
 	if !loss.IsHealed(snap, d) {
-		return l.committer.Propose(ctx, cmd)
+		return l.committer.With(choices).Propose(ctx, cmd)
 	}
 
 	after, err := snap.After(cmd)
@@ -120,7 +123,7 @@ func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalo
 		return catalog.Result{}, err
 	}
 
-	res, err := l.committer.Propose(ctx, cmd)
+	res, err := l.committer.With(choices).Propose(ctx, cmd)
 	if err != nil {
 		return res, err
 	}
@@ -128,7 +131,7 @@ func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalo
 	if err != nil {
 		return res, err
 	}
-	last, err := l.proposeRevert(ctx, lost)
+	last, err := l.proposeRevert(ctx, lost, choices)
 	res.Index = last.Index
 	return res, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
@@ -157,11 +158,13 @@ func (l *Loader) otherHeldMonths(d *catalog.Delivery) (ids []schema.ID) {
 }
 
 // proposeDecision decides on a held delivery together with the other held months of its file.
-func (l *Loader) proposeDecision(ctx context.Context, cmd *catalog.DecideDelivery) (catalog.Result, error) {
+func (l *Loader) proposeDecision(
+	ctx context.Context, cmd *catalog.DecideDelivery, choices txn.Choices,
+) (catalog.Result, error) {
 	snap := l.cfg.Catalog.Snapshot()
 	h, held := snap.Held(cmd.Delivery)
 	if !held || h.Rejected || h.Delivery.Export == "" {
-		return l.committer.Propose(ctx, cmd)
+		return l.committer.With(choices).Propose(ctx, cmd)
 	}
 
 	commands := []catalog.Command{cmd}
@@ -176,7 +179,7 @@ func (l *Loader) proposeDecision(ctx context.Context, cmd *catalog.DecideDeliver
 		commands = append(commands, &other)
 	}
 
-	tx := l.committer.Begin()
+	tx := l.committer.With(choices).Begin()
 	tx.CompareKeysOf(h.Definition())
 	return tx.Commit(ctx, commands...)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/testtier"
 )
@@ -214,7 +215,7 @@ func TestRecordHoldsNoGuess(t *testing.T) {
 
 	mistake := r.mustSend("t", "v;d\n1,5;\n", "source=A&period=2&tz=Asia/Tokyo")
 	want("{map[tz:Asia/Tokyo] map[v:decimal=,]}")
-	must(r.loader.Revert(t.Context(), mistake.DeliveryID))
+	must(r.loader.Revert(t.Context(), mistake.DeliveryID, txn.Choices{}))
 	want("{map[] map[]}")
 
 	edit := profile.RecordEdit{Table: table, Source: "A"}
@@ -240,7 +241,7 @@ func TestReplacementIsCompared(t *testing.T) {
 		got := r.mustSend("t", file, january)
 		wantMention(t, got.Losses[0].Check, check)
 		wantMention(t, got.Warnings[0], "mode=append", "assay delivery revert "+got.DeliveryID.String())
-		must(r.loader.Revert(t.Context(), got.DeliveryID))
+		must(r.loader.Revert(t.Context(), got.DeliveryID, txn.Choices{}))
 
 		r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: `{"on_breach":"hold"}`})
 		if got := r.mustSend("t", file+"b,\n", january); got.State != receipt.StateHeld || len(r.rows("t")) != 19 {

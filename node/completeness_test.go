@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
@@ -129,14 +130,14 @@ func TestIncompleteFollowsTheCatalog(t *testing.T) {
 	s.putDocument("results", "checks", `{"rows_change":0.5,"on_breach":"hold"}`)
 	held := s.deliverMonth("H2", "2025-02", 500)
 	s.expectGaps(h2, "H2 (2025-02 held)")
-	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root")
+	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root", txn.Choices{})
 	s.must(err)
 	s.expectGaps(h2)
 	s.expect("SELECT source, period, row_count FROM assay.coverage WHERE unusual", "H2,2025-02,500", "")
 	s.expectWarnings(planner.Request{SQL: h2, At: before}, "H2 (2025-02 missing)")
 	s.expectGaps(h2)
 
-	_, err = s.node.Loader().Revert(s.ctx, held.DeliveryID)
+	_, err = s.node.Loader().Revert(s.ctx, held.DeliveryID, txn.Choices{})
 	s.must(err)
 	s.expectGaps(h2, "H2 (2025-02 missing)")
 	s.putDocument("results", coverage.Kind, strings.Replace(threeMonths, ":10", ":3660", 1))

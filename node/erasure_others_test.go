@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/certs"
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/schedule"
@@ -37,7 +38,7 @@ func TestApprovalsAndRevertsGoOnDuringAnErasure(t *testing.T) {
 	held := s.deliver("labs", "H2", "2025-02", labColumns+"P1,K,1\nP5,K,2\nP6,K,3\n")
 
 	running := s.startErasure("P1")
-	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root")
+	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root", txn.Choices{})
 	s.must(err)
 	s.revertChange(change)
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/erasure"
@@ -101,10 +102,10 @@ func TestErasureSparesEverybodyElse(t *testing.T) {
 	// Every file keeps its ID and its predecessor, and can still be withdrawn.
 	labs, _ := s.node.Catalog().Snapshot().Table("labs")
 	rewritten := s.node.Catalog().Snapshot().Slot(labs.ID, "H1", "2025-01")[0]
-	_, err = s.node.Rewriter().RevertChange(s.ctx, s.node.Catalog().Snapshot().Changes(labs.ID)[0].ID)
+	_, err = s.node.Rewriter().RevertChange(s.ctx, s.node.Catalog().Snapshot().Changes(labs.ID)[0].ID, txn.Choices{})
 	s.expectCode(err, "history-expired")
 	for _, id := range []schema.ID{spared.DeliveryID, rewritten.ID} {
-		_, err = s.node.Loader().Revert(s.ctx, id)
+		_, err = s.node.Loader().Revert(s.ctx, id, txn.Choices{})
 		s.must(err)
 	}
 	s.expect("SELECT _source, patient, value FROM labs", "H1,P10,2 | H2,P1,1", "")

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
@@ -201,7 +202,7 @@ func TestResendingHealsAMergedSegment(t *testing.T) {
 	r.open()
 	r.verify("a:unreadable b:unreadable c:unreadable")
 
-	reverted, err := r.n.Loader().Revert(t.Context(), unwanted)
+	reverted, err := r.n.Loader().Revert(t.Context(), unwanted, txn.Choices{})
 	if err != nil || reverted.Source != "c" || reverted.Accepted != 1 {
 		t.Fatalf("revert without a receipt: %+v, %v", reverted, err)
 	}
@@ -213,7 +214,7 @@ func TestResendingHealsAMergedSegment(t *testing.T) {
 	r.wantRows("10 11 20")
 	r.verify("")
 
-	_, err = r.n.Loader().Revert(t.Context(), healed)
+	_, err = r.n.Loader().Revert(t.Context(), healed, txn.Choices{})
 	r.must(err)
 	compact()
 	r.wantRows("10 11")
@@ -344,7 +345,7 @@ func TestRestoreFetchesHeldDeliveries(t *testing.T) {
 	r.restore(true, "a:withdrawn")
 	r.wantRows("1 9")
 	r.must(os.RemoveAll(filepath.Join(r.mirror, "staging", intact.String()))) // as after the grace period
-	_, err = r.n.Loader().Approve(t.Context(), intact, "test")
+	_, err = r.n.Loader().Approve(t.Context(), intact, "test", txn.Choices{})
 	r.must(err)
 	r.wantRows("1 2 2 9")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
@@ -109,7 +110,7 @@ func TestMappingsNeverOverlap(t *testing.T) {
 	s.deliver("labs_mapping", "steward", "next", mappingColumns+",NA,,,,sodium,,,\n")
 	replacement := s.deliver("labs_mapping", "steward", "next", mappingColumns+",CL,,,,chloride,,,\n")
 	s.sql(addMapping + "(NULL, 'NA', NULL, NULL, NULL, 'sodium', NULL, NULL, NULL)")
-	_, err = s.node.Loader().Revert(s.ctx, replacement.DeliveryID)
+	_, err = s.node.Loader().Revert(s.ctx, replacement.DeliveryID, txn.Choices{})
 	s.expectCode(err, "mapping-overlap")
 	s.expect(readStandard, before, "")
 

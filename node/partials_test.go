@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/bind"
@@ -277,7 +278,7 @@ func (l busyLabs) hunt(randomQuestions int) {
 		{"a revert", func() {
 			loaded := l.send(l.rng.IntN(busyHospitals), 3, 500)
 			compare("a load")
-			_, err := l.node.Loader().Revert(l.ctx, loaded)
+			_, err := l.node.Loader().Revert(l.ctx, loaded, txn.Choices{})
 			l.must(err)
 		}},
 		{"a replacement in a merged segment", func() {

@@ -45,7 +45,7 @@ func (s site) revertChange(a answer) {
 	text, _, _ := strings.Cut(a.rows, ",")
 	id, err := schema.ParseID(text)
 	s.must(err)
-	_, err = s.node.Rewriter().RevertChange(s.ctx, id)
+	_, err = s.node.Rewriter().RevertChange(s.ctx, id, txn.Choices{})
 	s.must(err)
 }
 

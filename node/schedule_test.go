@@ -15,6 +15,7 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 
 	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
@@ -108,7 +109,7 @@ func TestScheduleFollowsDeliveriesAndPeriods(t *testing.T) {
 
 	sim.setPaused("each", true)
 	s.sql("DELETE FROM study.seen", "UPDATE labs SET value = 6 WHERE _source = 'H1' AND test = 'K'")
-	_, err = s.node.Loader().Revert(s.ctx, march.DeliveryID)
+	_, err = s.node.Loader().Revert(s.ctx, march.DeliveryID, txn.Choices{})
 	s.must(err)
 	sim.pass(time.Second)
 	s.expect("SELECT * FROM study.seen", "", "")

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
@@ -85,7 +86,7 @@ func (w *segmentWalk) step() string {
 		return "load"
 	case n < 4 && len(w.undo) > 0:
 		last := w.undo[len(w.undo)-1]
-		_, err := w.node.Rewriter().RevertChange(w.ctx, last.id)
+		_, err := w.node.Rewriter().RevertChange(w.ctx, last.id, txn.Choices{})
 		w.must(err)
 		w.rows, w.undo = last.before, w.undo[:len(w.undo)-1]
 		return "revert"

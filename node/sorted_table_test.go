@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -135,7 +136,7 @@ func TestSortingStoredRowsChangesOnlyTheirOrder(t *testing.T) {
 		}
 	}
 
-	_, err := s.node.Loader().Revert(s.ctx, amendment.DeliveryID)
+	_, err := s.node.Loader().Revert(s.ctx, amendment.DeliveryID, txn.Choices{})
 	s.must(err)
 	s.expect("SELECT id, value FROM r", "R1,9 | R2,9 | R3,4 | R4,8", "")
 	s.sql("ALTER TABLE r UNSET ORDER", "ALTER TABLE r DROP COLUMN panel")

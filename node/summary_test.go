@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
@@ -81,7 +82,7 @@ func TestSummaryIsWrittenOnlyByItsRefresh(t *testing.T) {
 	january := snap.Slot(view.ID, "", "2025-01")[0].ID
 	_, err := loader.Load(s.ctx, &ingest.Request{Table: "monthly", Body: strings.NewReader("n\n1\n")})
 	s.expectCode(err, "materialized-view")
-	_, err = loader.Revert(s.ctx, january)
+	_, err = loader.Revert(s.ctx, january, txn.Choices{})
 	s.expectCode(err, "materialized-view")
 	_, err = loader.Rewriter().Retype(s.ctx, &rewrite.RetypeRequest{Table: "monthly", Column: "n"})
 	s.expectCode(err, "materialized-view")

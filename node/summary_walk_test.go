@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/testtier"
 )
@@ -113,7 +114,7 @@ func (s site) changeAtRandom(rng *rand.Rand, places int) {
 		s.sql(fmt.Sprintf("INSERT INTO labs VALUES ('P7', 'T1', %d), ('P8', NULL, NULL)", rng.IntN(99)))
 	case 3, 4:
 		newest := slices.Collect(snap.Deliveries(labs.ID))
-		_, err := s.node.Loader().Revert(s.ctx, newest[rng.IntN(min(3, len(newest)))].ID)
+		_, err := s.node.Loader().Revert(s.ctx, newest[rng.IntN(min(3, len(newest)))].ID, txn.Choices{})
 		if !errs.Is(err, errs.Conflict) {
 			s.must(err)
 		}

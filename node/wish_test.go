@@ -9,9 +9,9 @@ import (
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/raft/erasure"
-	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -70,13 +70,13 @@ func (s site) approveHeld(r *ingest.Receipt) error {
 	if r.State != receipt.StateHeld {
 		s.Fatalf("the file is not held: %+v", r)
 	}
-	_, err := s.node.Loader().Approve(s.ctx, r.DeliveryID, "sam")
+	_, err := s.node.Loader().Approve(s.ctx, r.DeliveryID, "sam", txn.Choices{})
 	return err
 }
 
 func (s site) takeBack(r *ingest.Receipt) {
 	s.Helper()
-	_, err := s.node.Loader().Revert(s.ctx, r.DeliveryID)
+	_, err := s.node.Loader().Revert(s.ctx, r.DeliveryID, txn.Choices{})
 	s.must(err)
 }
 
@@ -87,7 +87,7 @@ func (s site) update(sql string) (revert func() error) {
 	id, err := schema.ParseID(text)
 	s.must(err)
 	return func() error {
-		_, err := s.node.Rewriter().RevertChange(s.ctx, id)
+		_, err := s.node.Rewriter().RevertChange(s.ctx, id, txn.Choices{})
 		return err
 	}
 }
@@ -151,8 +151,8 @@ func TestWishFollowsAnApprovedCorrection(t *testing.T) {
 
 	some := s.deliver("labs", "H1", "2025-03", wishColumns+"R2,P7,2\n")
 	s.expectCode(sam.approveHeld(some), "opt-out-unclear")
-	sam.ctx = protection.DeclaringMixUp(sam.ctx, true)
-	s.must(sam.approveHeld(some))
+	_, err := s.node.Loader().Approve(sam.ctx, some.DeliveryID, "sam", txn.Choices{MixUp: true})
+	s.must(err)
 	ana.expectValues("labs", "1 2 5")
 	s.expectExposure("ana", "labs", "pseudonym,yes")
 }

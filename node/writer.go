@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
@@ -52,7 +53,7 @@ func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Cha
 	out := &rewrite.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: rewrite.Statement(a.Statement)}
 	out.Query, out.SetsSubject = a.Query, a.SetsSubject
 	out.Snapshot, out.ChangesKeys = a.Snapshot, a.ChangesKeys
-	out.Renumbering = a.Renumbering
+	out.Renumbering, out.MixUp = a.Renumbering, a.MixUp
 	for _, p := range a.Parts {
 		out.Parts = append(out.Parts, rewrite.AlteredPart(p))
 	}
@@ -85,6 +86,10 @@ func (w writer) Reattach(ctx context.Context, table string, dryRun bool) (*plann
 
 func (w writer) RefreshPeriods(ctx context.Context, cmd *catalog.RefreshSummary, q *pieces.Query) (uint64, error) {
 	return w.rewriter.RefreshPeriods(ctx, cmd, q)
+}
+
+func (w writer) ApprovingReused() catalog.Writer {
+	return w.loader.Committer().With(txn.Choices{ApproveReused: true})
 }
 
 func (w writer) PrepareSort(ctx context.Context, t *schema.Table, needsJob bool) (func() (schema.ID, error), error) {

@@ -47,7 +47,11 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		res, err := d.alterOrder(old, &t)
 		return res, d.exec.withPosition(err, n.Pos, 0)
 	}
-	res, err := d.alter(tables.ApprovingReused(d.exec.ctx, n.Key != nil && n.Key.ApproveReused), old, &t)
+	var to catalog.Writer = d.catalog
+	if n.Key != nil && n.Key.ApproveReused && d.exec.writer != nil {
+		to = d.exec.condition.On(d.exec.writer.ApprovingReused())
+	}
+	res, err := d.alter(to, old, &t)
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }
 

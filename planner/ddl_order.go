@@ -25,7 +25,7 @@ func (d *ddlHandler) applyOrder(t *schema.Table, n *sqlparse.AlterTable) error {
 func (d *ddlHandler) alterOrder(old, next *schema.Table) (*Result, error) {
 	s := d.exec
 	if s.writer == nil || len(next.SortBy) == 0 {
-		return d.alter(s.ctx, old, next)
+		return d.alter(d.catalog, old, next)
 	}
 
 	needsJob := !s.req.DryRun && s.snap.Totals(old.ID).Segments > 0
@@ -33,7 +33,7 @@ func (d *ddlHandler) alterOrder(old, next *schema.Table) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	res, err := d.alter(s.ctx, old, next)
+	res, err := d.alter(d.catalog, old, next)
 	if err != nil || !needsJob {
 		return res, err
 	}

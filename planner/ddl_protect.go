@@ -139,7 +139,7 @@ func (d *ddlHandler) protectRenamed(list []access.Renaming) error {
 		if err := d.prepareProtection(&next); err != nil {
 			return err
 		}
-		if _, err := d.alter(d.exec.ctx, r.Table, &next); err != nil {
+		if _, err := d.alter(d.catalog, r.Table, &next); err != nil {
 			return err
 		}
 	}

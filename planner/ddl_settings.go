@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"context"
 	"fmt"
 	"strings"
 
@@ -14,7 +13,7 @@ import (
 )
 
 // alter commits the next version of a table, with its settings.
-func (d *ddlHandler) alter(ctx context.Context, old, next *schema.Table) (*Result, error) {
+func (d *ddlHandler) alter(to catalog.Writer, old, next *schema.Table) (*Result, error) {
 	s, move := d.exec, settings.Between(old, next)
 	command := func(change *catalog.SettingsChange) catalog.Command {
 		return &catalog.PutTable{Table: *next, Expect: old.Version, At: s.now().UnixMicro(), Settings: change}
@@ -24,7 +23,7 @@ func (d *ddlHandler) alter(ctx context.Context, old, next *schema.Table) (*Resul
 		return d.propose(command(nil))
 	}
 
-	out, err := move.Propose(ctx, d.catalog, command)
+	out, err := move.Propose(s.ctx, to, command)
 	if err != nil {
 		return nil, err
 	}

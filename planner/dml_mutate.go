@@ -131,8 +131,8 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		out.Parts = append(out.Parts, part)
 	}
 
-	ctx := protection.DeclaringMixUp(d.exec.ctx, d.exec.settings()[protection.MixUpVariable].I != 0)
-	done, err := d.writer.Change(ctx, out)
+	out.MixUp = d.exec.settings()[protection.MixUpVariable].I != 0
+	done, err := d.writer.Change(d.exec.ctx, out)
 	if err != nil {
 		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}

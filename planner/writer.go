@@ -29,6 +29,8 @@ type Writer interface {
 	// Reattach gives an attached table the files that its location has now. A dry run only checks the caller's rights,
 	// and returns nil.
 	Reattach(ctx context.Context, table string, dryRun bool) (*Reattached, error)
+	// ApprovingReused returns the catalog for a new key, by which a row may supersede that of another patient.
+	ApprovingReused() catalog.Writer
 	// PrepareSort checks that the stored rows may get the sort key of a definition. With needsJob, it returns a
 	// function that starts sorting them, to be called once the definition is committed.
 	PrepareSort(ctx context.Context, t *schema.Table, needsJob bool) (start func() (job schema.ID, _ error), _ error)
@@ -75,6 +77,7 @@ type Alteration struct {
 	Parts       []AlteredPart
 	Query       *pieces.Query // instead of AlteredPart.Open, unless it is nil
 	SetsSubject bool
+	MixUp       bool // the rows that get another subject were that patient's all along
 	ChangesKeys bool
 	Snapshot    *catalog.Snapshot
 	// Renumbering is set with SetsSubject. It passes some columns of the matching rows to consume, followed by the same

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -59,7 +60,7 @@ func TestDeleteLifecycle(t *testing.T) {
 	if err := a.Node.Loader().Audit(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := a.Node.Rewriter().RevertChange(t.Context(), again.Changes[0].ID); err != nil || count(0) != "3" {
+	if _, err := a.Node.Rewriter().RevertChange(t.Context(), again.Changes[0].ID, txn.Choices{}); err != nil || count(0) != "3" {
 		t.Fatalf("%s rows after the revert, %v", count(0), err)
 	}
 	if r := load(); !r.Duplicate || r.DeliveryID != first.DeliveryID {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
@@ -214,7 +215,7 @@ func TestNothingElseWritesARelease(t *testing.T) {
 	refused(loader.Rewriter().Retype(ctx, &rewrite.RetypeRequest{Table: "r", Column: "n", Type: schema.TypeVarchar}))
 	refused(tables.Put(ctx, db.node.Catalog(), "r", &tables.Definition{Reference: new(true)}))
 	for d := range db.node.Catalog().Snapshot().Deliveries(db.table("r").ID) {
-		refused(loader.Revert(ctx, d.ID))
+		refused(loader.Revert(ctx, d.ID, txn.Choices{}))
 	}
 }
 

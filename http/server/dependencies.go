@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/compact"
@@ -52,8 +53,8 @@ type Loader interface {
 	AfterMoves(ctx context.Context, delivery schema.ID) schema.ID
 	// LoadSplit returns the outcome of every part beside the first error.
 	LoadSplit(ctx context.Context, req *ingest.Request, opts *ingest.SplitOptions) (*ingest.Split, error)
-	Revert(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
-	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
+	Revert(ctx context.Context, delivery schema.ID, choices txn.Choices) (*ingest.Receipt, error)
+	Approve(ctx context.Context, delivery schema.ID, by string, choices txn.Choices) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	MarkSeen(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]profile.Doubtful, error)
@@ -70,6 +71,8 @@ type Loader interface {
 	ReviewLists(ctx context.Context, snap *catalog.Snapshot, p *access.RowPolicy) ([]string, error)
 	// CheckMapping returns why a table cannot map tests and units, or nil.
 	CheckMapping(ctx context.Context, t *schema.Table) error
+	// Committer commits a definition that comes with txn.Choices.
+	Committer() *txn.Committer
 	// Attach creates a table from external Parquet files without copying them.
 	Attach(ctx context.Context, req *attach.Request) (*attach.Result, error)
 	Reattach(ctx context.Context, table string, cond *catalog.Condition) (*attach.Result, error)
@@ -78,7 +81,7 @@ type Loader interface {
 // Rewriter changes stored rows. It is safe for concurrent use.
 type Rewriter interface {
 	// RevertChange undoes a DELETE or UPDATE.
-	RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error)
+	RevertChange(ctx context.Context, change schema.ID, choices txn.Choices) (*catalog.Change, error)
 	// Retype changes the type of a column.
 	Retype(ctx context.Context, req *rewrite.RetypeRequest) (*rewrite.Retyped, error)
 	CheckRetype(ctx context.Context, req *rewrite.RetypeRequest) (pieces.Spec, error)

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -39,7 +40,7 @@ func (h changeHandlers) routes() []route {
 			responses: okJSON[api.Change]("the change"),
 		},
 		{
-			method: "POST", path: "/v1/changes/{id}/revert", handle: approvingReused(h.revert),
+			method: "POST", path: "/v1/changes/{id}/revert", handle: withChoices(h.revert),
 			id: "revertChange", tag: "deliveries",
 			summary: "Undo a DELETE or UPDATE statement",
 			rule:    gate.Needs(access.Delete, access.Update, access.Manage), audit: trail.Ahead,
@@ -76,13 +77,13 @@ func (h changeHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, http.StatusOK, describeChange(r, h.catalog.Snapshot(), c))
 }
 
-func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
+func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request, choices txn.Choices) error {
 	id, err := pathID(r)
 	if err != nil {
 		return err
 	}
 
-	c, err := h.rewriter.RevertChange(r.Context(), id)
+	c, err := h.rewriter.RevertChange(r.Context(), id, choices)
 	if err != nil {
 		return err
 	}

@@ -14,10 +14,9 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/protection"
-	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -50,7 +49,7 @@ func (h deliveryHandlers) routes() []route {
 			responses: okJSON[deliveryResponse]("the receipt"),
 		},
 		{
-			method: "POST", path: "/v1/deliveries/{id}/revert", handle: approvingReused(h.revert),
+			method: "POST", path: "/v1/deliveries/{id}/revert", handle: withChoices(h.revert),
 			id: "revertDelivery", tag: "deliveries",
 			summary: "Revert a live or held delivery, and restore the one it replaced",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
@@ -59,7 +58,7 @@ func (h deliveryHandlers) routes() []route {
 			responses: okJSON[ingest.Receipt]("the receipt of the reverted delivery"),
 		},
 		{
-			method: "POST", path: "/v1/deliveries/{id}/approve", handle: approvingReused(h.approve),
+			method: "POST", path: "/v1/deliveries/{id}/approve", handle: withChoices(h.approve),
 			id: "approveDelivery", tag: "slots",
 			summary: "Approve a held delivery",
 			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
@@ -194,39 +193,38 @@ type deliveryResponse struct {
 	Superseded *schema.ID `json:"superseded_by,omitempty"`
 }
 
-// approvingReused passes the parameters approve_reused and mix_up on to the loader, which checks the right.
-func approvingReused(next handlerFunc) handlerFunc {
+// withChoices reads the parameters approve_reused and mix_up. The loader checks the right to use them.
+func withChoices(next func(http.ResponseWriter, *http.Request, txn.Choices) error) handlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		q := paramsOf(r)
-		approves := q.flag("approve_reused")
-		ctx := protection.DeclaringMixUp(r.Context(), q.flag("mix_up"))
+		choices := txn.Choices{ApproveReused: q.flag("approve_reused"), MixUp: q.flag("mix_up")}
 		if q.err != nil {
 			return q.err
 		}
-		return next(w, r.WithContext(tables.ApprovingReused(ctx, approves)))
+		return next(w, r, choices)
 	}
 }
 
-func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {
+func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request, choices txn.Choices) error {
 	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
 
-	receipt, err := h.loader.Revert(r.Context(), id)
+	receipt, err := h.loader.Revert(r.Context(), id, choices)
 	if err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, receipt)
 }
 
-func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request) error {
+func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request, choices txn.Choices) error {
 	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
 
-	receipt, err := h.loader.Approve(r.Context(), id, principalOf(r))
+	receipt, err := h.loader.Approve(r.Context(), id, principalOf(r), choices)
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/keys"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -170,8 +171,11 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
 	def.Complete = func(t *schema.Table) error { return h.protect(w, r, t) }
-	ctx := tables.ApprovingReused(r.Context(), body.Key != nil && body.Key.ApproveReused)
-	created, err := tables.Put(ctx, conditionOf(r).On(h.catalog), name, def)
+	var to catalog.Writer = h.catalog
+	if body.Key != nil && body.Key.ApproveReused {
+		to = h.loader.Committer().With(txn.Choices{ApproveReused: true})
+	}
+	created, err := tables.Put(r.Context(), conditionOf(r).On(to), name, def)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -71,7 +72,7 @@ func (p *platform) send(file, query, warning string) *ingest.Receipt {
 		if r.State != receipt.StateHeld {
 			p.t.Fatalf("%s is not held", query)
 		}
-		ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward"))
+		ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward", txn.Choices{}))
 	}
 	return r
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/raft/pieces"
-	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -24,7 +23,8 @@ type Change struct {
 	Table         uint32
 	Commands      []catalog.Command // the first one says what kind of change it is
 	Before, After *catalog.Snapshot
-	Attempt       int // counts from 1
+	Attempt       int  // counts from 1
+	ApproveReused bool // see txn.Choices
 }
 
 // Redefines reports whether the commands change the key or its rules, so that every source must be compared.
@@ -49,7 +49,7 @@ func (c *Change) cause() supersede.Cause {
 // to a job.
 func (k *Comparer) CompareChange(ctx context.Context, change *Change) ([]Outcome, error) {
 	t, _ := change.After.TableByID(change.Table)
-	task := sourceTask{Table: catalog.TableText{Def: t}, Cause: change.cause(), AllowReused: tables.ApprovesReused(ctx)}
+	task := sourceTask{Table: catalog.TableText{Def: t}, Cause: change.cause(), AllowReused: change.ApproveReused}
 	op := &changeComparison{Comparer: k, Change: change}
 
 	switch c := change.Commands[0].(type) {
@@ -227,7 +227,7 @@ func (op *changeComparison) approveReused(ctx context.Context, task *sourceTask)
 	_, decides := op.Commands[0].(*catalog.DecideDelivery)
 	isRepair := !decides && !op.restores()
 	mayApprove := op.writer.Caller(ctx).CanSource(access.Approve, task.Table.Def, task.Source) == nil
-	task.AllowReused = isRepair || tables.ApprovesReused(ctx) && mayApprove
+	task.AllowReused = isRepair || op.ApproveReused && mayApprove
 
 	task.howToApprove = "have a steward repeat this step with --approve-reused (over HTTP, approve_reused=1)"
 	if _, undoes := op.Commands[0].(*catalog.Undo); undoes {

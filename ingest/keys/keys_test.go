@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/tables"
 )
 
@@ -37,7 +38,7 @@ func TestASecondFileAndItsRevert(t *testing.T) {
 				t.Errorf("the file and its moves took %d commits", commits)
 			}
 
-			ingesttest.Must(s.Revert(t.Context(), r.DeliveryID))
+			ingesttest.Must(s.Revert(t.Context(), r.DeliveryID, txn.Choices{}))
 			if got := s.Rows(); got != february {
 				t.Errorf("after the revert: %q", got)
 			}
@@ -53,7 +54,7 @@ func TestAKeyChangesItsPatientOnlyOnApproval(t *testing.T) {
 		t.Fatalf("state %q, rows %q", r.State, got)
 	}
 
-	ingesttest.Must(s.Approve(t.Context(), r.DeliveryID, "steward"))
+	ingesttest.Must(s.Approve(t.Context(), r.DeliveryID, "steward", txn.Choices{}))
 	of := keys.VersionsRequest{Source: "north", Key: []string{"1"}}
 	versions := ingesttest.Must(s.Committer().Keys().Versions(t.Context(), "labs", of)).Versions
 	if got := s.Rows(); got != "1,p2,5.0" || len(versions) != 2 {

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 )
 
 func TestParseColumnMap(t *testing.T) {
@@ -62,7 +63,7 @@ func TestRecordFollowsLoadsRevertsAndEdits(t *testing.T) {
 	s.Send("2025-01", "1,p1,5.0", "tz=Europe/Oslo")
 	february := s.Send("2025-02", "2,p1,5.0", "tz=Asia/Tokyo")
 	expect("a load", "Asia/Tokyo")
-	ingesttest.Must(s.Revert(ctx, february.DeliveryID))
+	ingesttest.Must(s.Revert(ctx, february.DeliveryID, txn.Choices{}))
 	expect("its revert", "Europe/Oslo")
 
 	edit := profile.RecordEdit{Table: s.Table(), Source: "north"}

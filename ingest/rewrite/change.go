@@ -27,6 +27,7 @@ type Alteration struct {
 	// Query computes the new rows on any node. If it is nil, this node writes the rows of AlteredPart.Open.
 	Query       *pieces.Query
 	SetsSubject bool              // the statement may give a row to another person
+	MixUp       bool              // see txn.Choices
 	ChangesKeys bool              // it may add or remove keys
 	Snapshot    *catalog.Snapshot // that the statement has read; nil for the newest
 	// Renumbering is set with SetsSubject. It passes some columns of the matching rows to consume, followed by the same
@@ -89,7 +90,11 @@ func (rw *Rewriter) change(ctx context.Context, a *Alteration) (*catalog.Change,
 	if err := rw.carryThroughUpdate(ctx, a); err != nil {
 		return nil, err
 	}
-	return rw.commitVersions(ctx, rw.cfg.Committer.Begin(), cmd, a.Table, started)
+	return rw.commitVersions(ctx, rw.beginChange(a), cmd, a.Table, started)
+}
+
+func (rw *Rewriter) beginChange(a *Alteration) *txn.Tx {
+	return rw.cfg.Committer.With(txn.Choices{MixUp: a.MixUp && a.SetsSubject}).Begin()
 }
 
 // planVersions decides, for each delivery that a statement hits, where the new rows come from and which segments they
@@ -150,7 +155,7 @@ func (rw *Rewriter) completeChange(
 }
 
 // RevertChange restores every delivery that a statement changed.
-func (rw *Rewriter) RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error) {
+func (rw *Rewriter) RevertChange(ctx context.Context, change schema.ID, choices txn.Choices) (*catalog.Change, error) {
 	if err := rw.writer.Caller(ctx).RevertChange(change); err != nil {
 		return nil, err
 	}
@@ -163,7 +168,8 @@ func (rw *Rewriter) RevertChange(ctx context.Context, change schema.ID) (*catalo
 		return nil, err
 	}
 
-	res, err := rw.cfg.Committer.Propose(ctx, &catalog.RevertDelivery{Delivery: change, At: time.Now().UnixMicro()})
+	cmd := &catalog.RevertDelivery{Delivery: change, At: time.Now().UnixMicro()}
+	res, err := rw.cfg.Committer.With(choices).Propose(ctx, cmd)
 	if err != nil {
 		return nil, fmt.Errorf("revert change %s: %w", change, err)
 	}

@@ -42,7 +42,7 @@ func (rw *Rewriter) commitWithKeys(
 			return nil, err
 		}
 
-		tx := rw.cfg.Committer.Begin()
+		tx := rw.beginChange(a)
 		tx.SetCompared(t, started, outcomes...)
 		c, err := rw.commitVersions(ctx, tx, cmd, t, started)
 		if attempt == maxAttempts || !keys.AwaitNextAttempt(ctx, err, attempt) {

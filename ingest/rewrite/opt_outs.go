@@ -12,7 +12,6 @@ import (
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/plural"
@@ -55,7 +54,7 @@ func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error
 	if err != nil {
 		return err
 	}
-	if err := rw.carry(ctx, carries, protection.DeclaresMixUp(ctx)); err != nil || protection.DeclaresMixUp(ctx) {
+	if err := rw.carry(ctx, carries, a.MixUp); err != nil || a.MixUp {
 		return err
 	}
 	return rw.carryCohorts(ctx, cohorts)
@@ -107,7 +106,7 @@ func describeCarried(entries int, list *schema.Table) string {
 
 // CarryOptOuts is txn.Config.BeforeExchange. It carries opt-outs over to the numbers that results get when a delivery
 // is approved or reverted.
-func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catalog.Command) error {
+func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error {
 	before := rw.writer.Snapshot()
 	carries, err := rw.writer.Lists(before).Carries(ctx, t)
 	if err != nil || len(carries) == 0 {
@@ -123,8 +122,7 @@ func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catal
 			return err
 		}
 	}
-	mayDecide := rw.writer.Caller(ctx).Holds(access.Approve, t)
-	return rw.carry(ctx, carries, protection.DeclaresMixUp(ctx) && mayDecide)
+	return rw.carry(ctx, carries, mixUp)
 }
 
 // carry adds no entry unless every list can follow.

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -65,7 +66,7 @@ func TestChangeAndItsRevert(t *testing.T) {
 				if got := s.Rows(); got != c.after {
 					t.Errorf("key %v, %+v: got %q", key, c, got)
 				}
-				ingesttest.Must(s.Rewriter().RevertChange(t.Context(), change.ID))
+				ingesttest.Must(s.Rewriter().RevertChange(t.Context(), change.ID, txn.Choices{}))
 			}
 			if got := s.Rows(); got != loaded {
 				t.Errorf("key %v, %+v: in the end %q", key, c, got)

@@ -90,7 +90,7 @@ func (tx *Tx) beforeExchange(ctx context.Context, cmd catalog.Command) error {
 	case *catalog.DecideDelivery, *catalog.RevertDelivery, *catalog.Undo:
 		snap := tx.committer.Snapshot()
 		if t, ok := snap.TableByID(snap.ChangedTable(cmd)); ok && t.HasSubject() {
-			return hook(ctx, t, cmd)
+			return hook(ctx, t, cmd, tx.declaresMixUp(ctx, t, cmd))
 		}
 	}
 	return nil

@@ -16,6 +16,8 @@
 // Most transactions have one command, and [Committer.Propose] is the short form for those. Transactions also nest: each
 // month of a rolling export is an ordinary load that commits into an outer Tx, and sees the months before it there.
 //
+// [Committer.With] gives a transaction its author's [Choices].
+//
 // [Tx.CommitDelivery] and [Tx.CommitChange] are Commit for a caller that must know the outcome even if the reply is
 // lost.
 package txn

@@ -65,7 +65,7 @@ func (tx *Tx) compareAndPropose(
 	defer release()
 
 	started := time.Now()
-	change := &keys.Change{Table: t.ID}
+	change := &keys.Change{Table: t.ID, ApproveReused: tx.choices.ApproveReused}
 	for _, cmd := range commands { // the log does this only for the outermost command
 		change.Commands = append(change.Commands, tx.destination().Snapshot().MakeUndoable(cmd))
 	}

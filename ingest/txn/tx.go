@@ -14,6 +14,7 @@ import (
 type Tx struct {
 	committer *Committer
 	outer     *Tx // into which this one commits; nil if it commits to the catalog
+	choices   Choices
 
 	commands  []catalog.Command
 	after     atomic.Pointer[catalog.Snapshot]
@@ -38,6 +39,7 @@ func (c *Committer) BeginAt(snap *catalog.Snapshot) *Tx {
 func (tx *Tx) Begin() *Tx {
 	nested := tx.committer.BeginAt(tx.Snapshot())
 	nested.outer = tx
+	nested.choices = tx.choices
 	return nested
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
@@ -243,7 +244,7 @@ func (r *rig) revert(id string) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	if _, err := r.loader.Revert(context.Background(), d); err != nil {
+	if _, err := r.loader.Revert(context.Background(), d, txn.Choices{}); err != nil {
 		r.t.Fatal(err)
 	}
 }

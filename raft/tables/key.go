@@ -2,7 +2,6 @@ package tables
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 
@@ -103,17 +102,4 @@ func ParseCell(text string, t schema.Type) (_ schema.Value, ok bool) {
 func ErrNoKey(table, what string) error {
 	return errs.New(errs.Meaning, "no-key", "%s needs a key, and table %q has none", what, table).
 		WithHint("name the columns that identify a result: ALTER TABLE ... ADD PRIMARY KEY (result_id)")
-}
-
-type approvalKey struct{}
-
-// ApprovingReused returns a context in which results are superseded even if their patients differ.
-func ApprovingReused(ctx context.Context, approve bool) context.Context {
-	return context.WithValue(ctx, approvalKey{}, approve)
-}
-
-// ApprovesReused is the inverse of ApprovingReused.
-func ApprovesReused(ctx context.Context) bool {
-	approve, _ := ctx.Value(approvalKey{}).(bool)
-	return approve
 }

@@ -14,23 +14,27 @@ import (
 
 // checkDefinition is the engine's planner.DefinitionCheck. A kind that is missing here learns of an owner who lacks a
 // right at its next run.
-func (n *Node) checkDefinition(ctx context.Context, kind access.DefinitionKind, body []byte) error {
+func (n *Node) checkDefinition(ctx context.Context, kind access.DefinitionKind, body []byte) (access.StudyRef, error) {
 	switch kind {
 	case access.Endpoint:
-		return checkBody(body, func(e *saved.Endpoint) error { return endpoint.Check(ctx, n.engine, e) })
+		return checkBody(body, func(e *saved.Endpoint) (access.StudyRef, error) {
+			return endpoint.Check(ctx, n.engine, e)
+		})
 	case "schedule":
-		return checkBody(body, func(s *schedule.Spec) error { return n.scheduler.Check(ctx, s) })
+		return checkBody(body, func(s *schedule.Spec) (access.StudyRef, error) { return n.scheduler.Check(ctx, s) })
 	case access.Inbox:
-		return checkBody(body, func(s *inbox.Spec) error { return n.inboxes.CheckRights(ctx, s) })
+		return checkBody(body, func(s *inbox.Spec) (access.StudyRef, error) {
+			return "", n.inboxes.CheckRights(ctx, s)
+		})
 	default:
-		return nil
+		return "", nil
 	}
 }
 
-func checkBody[B any](body []byte, check func(*B) error) error {
+func checkBody[B any](body []byte, check func(*B) (access.StudyRef, error)) (access.StudyRef, error) {
 	var decoded B
 	if err := json.Unmarshal(body, &decoded); err != nil {
-		return fmt.Errorf("decode a definition: %w", err)
+		return "", fmt.Errorf("decode a definition: %w", err)
 	}
 	return check(&decoded)
 }

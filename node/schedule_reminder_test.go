@@ -91,9 +91,9 @@ func TestRemindersGoOutOnce(t *testing.T) {
 	s.putDocument("labs", coverage.Kind, `{"all_sources":true,"periods":{"from":"2025-01"},"due_day":10}`)
 
 	spec := schedule.Spec{Remind: "labs", RemindDays: []int{-3, 1}}
-	_, _, err := sim.scheduler().Put(s.as("h1").ctx, "due", spec, saved.Precondition{})
+	_, _, err := sim.scheduler().Put(s.as("h1").ctx, "due", spec, saved.PutOptions{})
 	s.expectCode(err, "access-denied")
-	_, _, err = sim.scheduler().Put(s.ctx, "due", schedule.Spec{Remind: "labs"}, saved.Precondition{})
+	_, _, err = sim.scheduler().Put(s.ctx, "due", schedule.Spec{Remind: "labs"}, saved.PutOptions{})
 	s.expectCode(err, "bad-schedule")
 	sim.put(s.as("stella"), "due", spec)
 

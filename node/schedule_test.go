@@ -75,7 +75,7 @@ func TestScheduleRefusals(t *testing.T) {
 				spec.Cron = "@daily"
 			}
 			spec.SQL = cmp.Or(spec.SQL, "SELECT 1")
-			_, _, err := sim.scheduler().Put(sim.ctx, "s", spec, saved.Precondition{})
+			_, _, err := sim.scheduler().Put(sim.ctx, "s", spec, saved.PutOptions{})
 			sim.expectCode(err, code)
 		}
 	}
@@ -196,7 +196,7 @@ func TestScheduleWritesToABucket(t *testing.T) {
 	s := openQuietSite(t, map[string]string{"export-roots": "s3://out/labs?region=us-east-1&endpoint=" + server.URL})
 	s.must(buckets.CreateBucket("out"))
 	spec := schedule.Spec{Cron: "@yearly", Paused: true, SQL: "SELECT 1 AS one", File: "s3://out/labs/{run_id}.parquet"}
-	_, _, err := s.node.Scheduler().Put(s.ctx, "one", spec, saved.Precondition{})
+	_, _, err := s.node.Scheduler().Put(s.ctx, "one", spec, saved.PutOptions{})
 	s.must(err)
 	run, err := s.node.Scheduler().RunNow(s.ctx, "one", "", "")
 	s.must(err)

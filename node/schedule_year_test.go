@@ -126,7 +126,7 @@ func (sim *simulation) pass(d time.Duration) {
 
 func (sim *simulation) put(owner site, name string, spec schedule.Spec) {
 	sim.Helper()
-	_, _, err := sim.scheduler().Put(owner.ctx, name, spec, saved.Precondition{})
+	_, _, err := sim.scheduler().Put(owner.ctx, name, spec, saved.PutOptions{})
 	sim.must(err)
 }
 

@@ -31,7 +31,7 @@ func (s site) withTwoStudies() (site, study.Spec) {
 
 func (s site) putStudy(name string, spec study.Spec) study.View {
 	s.Helper()
-	_, err := s.studies().Put(s.ctx, name, spec, study.Precondition{})
+	_, err := s.studies().Put(s.ctx, name, spec, study.PutOptions{})
 	s.must(err)
 	v, err := s.studies().Get(s.ctx, name)
 	s.must(err)
@@ -53,10 +53,10 @@ func (s site) in(name string) site {
 
 func (s site) putEndpoint(name, sql string) error {
 	store, body := saved.Endpoints(s.node.NewAccessStore()), saved.Endpoint{SQL: sql, RunAs: saved.RunAsOwner}
-	check := func(ctx context.Context) error { return endpoint.Check(ctx, s.node.Engine(), &body) }
-	ref, err := store.TryAsOwner(s.ctx, name, check)
+	check := func(ctx context.Context) (access.StudyRef, error) { return endpoint.Check(ctx, s.node.Engine(), &body) }
+	ref, err := store.TryAsOwner(s.ctx, name, "", check)
 	if err == nil {
-		_, _, err = store.PutInStudy(s.ctx, name, body, ref, saved.Precondition{})
+		_, _, err = store.Put(s.ctx, name, body, saved.PutOptions{Study: ref})
 	}
 	return err
 }
@@ -144,7 +144,7 @@ func TestEarlierObjectsGetTheirOnlyStudy(t *testing.T) {
 	s, spec := openQuietSite(t, nil).withTwoStudies()
 	for _, user := range []string{"dana", "mo", "ana"} {
 		body := saved.Endpoint{SQL: rowsBySource, RunAs: saved.RunAsOwner, Parameters: []saved.Parameter{}}
-		_, _, err := saved.Endpoints(s.node.NewAccessStore()).Put(s.as(user).ctx, user, body, saved.Precondition{})
+		_, _, err := saved.Endpoints(s.node.NewAccessStore()).Put(s.as(user).ctx, user, body, saved.PutOptions{})
 		s.must(err)
 	}
 	s.sql("GRANT EXECUTE ON ENDPOINT dana TO otto")

@@ -38,7 +38,7 @@ func (s site) withStudy(subject string) (site, study.Spec) {
 
 func (s site) apply(spec study.Spec) {
 	s.Helper()
-	_, err := s.studies().Put(s.ctx, "g", spec, study.Precondition{})
+	_, err := s.studies().Put(s.ctx, "g", spec, study.PutOptions{})
 	s.must(err)
 }
 
@@ -129,7 +129,7 @@ func TestStudiesDoNotMix(t *testing.T) {
 	s.must(sam.approve())
 
 	spec.From, spec.Cohort, spec.Members = "2025-01", nil, []string{"dana", "ana"}
-	_, err := s.studies().Put(dana.ctx, "a", spec, study.Precondition{})
+	_, err := s.studies().Put(dana.ctx, "a", spec, study.PutOptions{})
 	s.must(cmp.Or(err, s.studies().Approve(sam.ctx, "a", 1)))
 	ana.expect(patients, before, "")
 	ana.warnsOf("study-not-chosen", map[string]bool{patients: false})

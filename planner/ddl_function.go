@@ -44,7 +44,7 @@ func (s *execution) createFunction(n *sqlparse.CreateFunction) (*Result, error) 
 
 	s.warnOfSessionCollation()
 	return s.changeFunctions(n.Function.Pos, func(ctx context.Context, store saved.Definitions[saved.Function]) error {
-		_, _, err := store.Put(ctx, name, body, pre)
+		_, _, err := store.Put(ctx, name, body, saved.PutOptions{If: pre, Owner: s.req.Owner})
 		return err
 	})
 }

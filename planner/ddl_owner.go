@@ -18,11 +18,11 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// DefinitionCheck finds what would keep the context's principal from running a definition with this JSON body.
-type DefinitionCheck func(ctx context.Context, kind access.DefinitionKind, body []byte) error
+// DefinitionCheck is the saved.Check of a definition with this JSON body.
+type DefinitionCheck func(ctx context.Context, kind access.DefinitionKind, body []byte) (access.StudyRef, error)
 
-// applyNamedOwner refuses Request.Owner where it would have no effect, lest it be taken for a way to act as that user.
-func (s *execution) applyNamedOwner(stmt sqlparse.Statement) error {
+// checkNamedOwner refuses Request.Owner where it would have no effect, lest it be taken for a way to act as that user.
+func (s *execution) checkNamedOwner(stmt sqlparse.Statement) error {
 	if s.req.Owner == "" {
 		return nil
 	}
@@ -36,7 +36,6 @@ func (s *execution) applyNamedOwner(stmt sqlparse.Statement) error {
 	if !defines {
 		return errs.New(errs.Invalid, "bad-parameter", "owner= is only for creating a view, a release or a function")
 	}
-	s.ctx = saved.WithOwner(s.ctx, s.req.Owner)
 	return nil
 }
 
@@ -46,7 +45,7 @@ func (s *execution) nextOwner(old *schema.Table) (string, error) {
 	if old != nil {
 		present = &saved.Owner{UserID: old.Owner}
 	}
-	owner, err := saved.NextOwner(s.ctx, s.guard.Rights(), present)
+	owner, err := saved.NextOwner(s.guard.Rights(), present, s.req.Owner)
 	return owner.UserID, err
 }
 
@@ -59,13 +58,13 @@ func (d *ddlHandler) alterOwner(n *sqlparse.AlterOwner) (*Result, error) {
 	}
 	user := cmp.Or(n.User, s.principal.Name)
 	s.footprint.Subjects = []string{n.Object.Name, user}
-	s.ctx = saved.WithOwner(access.WithPrincipal(s.ctx, s.principal), user)
+	s.ctx = access.WithPrincipal(s.ctx, s.principal)
 
 	if err := d.catalog.Barrier(s.ctx); err != nil {
 		return nil, err
 	}
 	s.pinNewest()
-	owner, err := saved.NextOwner(s.ctx, s.guard.Rights(), nil)
+	owner, err := saved.NextOwner(s.guard.Rights(), nil, user)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +97,9 @@ func (d *ddlHandler) handOverDefinition(n *sqlparse.AlterOwner, owner saved.Owne
 	def.Owner = owner
 	object := saved.ObjectOfDefinition(caller.Policy(), def)
 	if object.RunsAsOwner && s.checkDefinition != nil {
-		check := func(ctx context.Context) error { return s.checkDefinition(ctx, def.Kind, def.Body) }
+		check := func(ctx context.Context) (access.StudyRef, error) {
+			return s.checkDefinition(ctx, def.Kind, def.Body)
+		}
 		err = s.checkNewOwner(object, func(o saved.Object) error {
 			study, err := o.TryAsOwner(s.ctx, caller, false, check)
 			owner.Study = cmp.Or(study, owner.Study)
@@ -110,14 +111,15 @@ func (d *ddlHandler) handOverDefinition(n *sqlparse.AlterOwner, owner saved.Owne
 		return res, err
 	}
 
-	_, _, err = store.PutInStudy(s.ctx, def.Name, def.Body, owner.Study, saved.Precondition{IfMatch: def.ETag()})
+	options := saved.PutOptions{If: saved.Precondition{IfMatch: def.ETag()}, Owner: owner.Name, Study: owner.Study}
+	_, _, err = store.Put(s.ctx, def.Name, def.Body, options)
 	res.CatalogIndex, res.Changed = s.catalog.Snapshot().Index(), true
 	return res, err
 }
 
 func (d *ddlHandler) handOverTable(n *sqlparse.AlterOwner, owner saved.Owner) (*Result, error) {
 	s, policy := d.exec, d.exec.guard.Rights().Policy()
-	old, err := s.findOwned(n)
+	old, err := s.findOwned(n, owner)
 	if err != nil {
 		return nil, s.withPosition(err, n.Object.Pos, 0)
 	}
@@ -147,7 +149,7 @@ func (d *ddlHandler) handOverTable(n *sqlparse.AlterOwner, owner saved.Owner) (*
 }
 
 // findOwned needs no guard, since the caller is an administrator.
-func (s *execution) findOwned(n *sqlparse.AlterOwner) (*schema.Table, error) {
+func (s *execution) findOwned(n *sqlparse.AlterOwner, next saved.Owner) (*schema.Table, error) {
 	s.footprint.addName(n.Object.Name)
 	t, ok := s.snap.Table(n.Object.Name)
 	if !ok {
@@ -161,7 +163,7 @@ func (s *execution) findOwned(n *sqlparse.AlterOwner) (*schema.Table, error) {
 	switch o := saved.ObjectOf(s.guard.Rights().Policy(), t); {
 	case o.Kind != n.Kind:
 		return nil, errs.New(errs.Meaning, "other-kind", "that name belongs to the %s", o).
-			WithHint("write %s", o.AlterOwner(saved.NamedOwner(s.ctx)))
+			WithHint("write %s", o.AlterOwner(next.Name))
 	case o.Kind == saved.KindTable && !t.Private:
 		return nil, errs.New(errs.Meaning, "not-private", "%s is not private, so it has no owner", o).
 			WithHint("grants say who may read and manage it")

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -56,7 +55,9 @@ func (s *execution) accept(ctx context.Context, req *Request) (*Result, error) {
 		}
 	}
 
-	saved.ReportStudy(ctx, s.study)
+	if req.Describe || req.DryRun {
+		res.Study = s.study()
+	}
 	s.warnOfLag()
 	s.warnOfReleases()
 	s.warnOfGaps()
@@ -131,7 +132,7 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	}
 
 	s.tracker.SetKind(s.footprint.Kind)
-	if err := s.applyNamedOwner(stmt); err != nil {
+	if err := s.checkNamedOwner(stmt); err != nil {
 		return nil, err
 	}
 	if err := s.useTransactionSnapshot(stmt); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -31,6 +32,9 @@ type Result struct {
 	Warnings     []Warning       // grows with Next; complete once Next has returned the end
 	Changed      bool            // the statement changed the catalog
 	Session      *sessions.State // the updated session; nil if unchanged
+
+	// Study is the one in which the statement would run, if any. Only Request.Describe and DryRun set it.
+	Study access.StudyRef
 
 	Params          int  // number of ? in the statement, for Request.Describe
 	ListsConditions bool // SHOW WARNINGS or SHOW ERRORS, after which Request.Conditions stay

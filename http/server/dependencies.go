@@ -215,7 +215,7 @@ type Inboxes interface {
 
 // Schedules manages schedules as the context's principal; node/schedule implements it.
 type Schedules interface {
-	Put(ctx context.Context, name string, spec schedule.Spec, pre saved.Precondition) (schedule.View, bool, error)
+	Put(ctx context.Context, name string, spec schedule.Spec, options saved.PutOptions) (schedule.View, bool, error)
 	Get(ctx context.Context, name string) (schedule.View, error)
 	List(ctx context.Context) []schedule.View
 	Delete(ctx context.Context, name string, pre saved.Precondition) error

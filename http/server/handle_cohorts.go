@@ -155,11 +155,11 @@ func (h cohortHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readerOf(r, h.catalog).Compile(body.Cohort); err != nil {
 		return err
 	}
-	name, pre := r.PathValue("name"), preconditionOf(r)
+	name, options := r.PathValue("name"), putOptionsOf(r)
 	if strings.EqualFold(cmp.Or(body.Name, name), name) { // otherwise it is a copy
-		pre.Version = body.Version
+		options.If.Version = body.Version
 	}
-	if _, err := cohort.Definitions(h.access).NextHeader(r.Context(), name); err != nil {
+	if _, err := cohort.Definitions(h.access).NextHeader(r.Context(), name, options.Owner); err != nil {
 		return err // only a caller who may save the cohort raises the format level
 	}
 	if err := saved.CheckName(name); err != nil {
@@ -168,7 +168,7 @@ func (h cohortHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := h.access.Require(r.Context(), body.Capability()); err != nil {
 		return err
 	}
-	d, created, err := cohort.Definitions(h.access).Put(r.Context(), name, body.Cohort, pre)
+	d, created, err := cohort.Definitions(h.access).Put(r.Context(), name, body.Cohort, options)
 	if err != nil {
 		return err
 	}

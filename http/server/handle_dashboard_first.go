@@ -57,7 +57,7 @@ func (h dashboardHandlers) first(w http.ResponseWriter, r *http.Request) error {
 			continue
 		}
 
-		d, _, err = h.store.Put(r.Context(), name, body, saved.Precondition{IfNoneMatch: "*"})
+		d, _, err = h.store.Put(r.Context(), name, body, saved.PutOptions{If: saved.Precondition{IfNoneMatch: "*"}})
 		if err == nil {
 			return writeDashboard(w, r, d, true)
 		}

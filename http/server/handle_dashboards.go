@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -119,30 +118,32 @@ func (h dashboardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	pre := preconditionOf(r)
+	options := putOptionsOf(r)
 	if body.Name == "" || strings.EqualFold(body.Name, name) {
-		pre.Version = body.Version
+		options.If.Version = body.Version
 	} else { // it is a copy of another, whose version and owner say nothing about this one
 		body.Owner = ""
 	}
-	d, created, err := h.store.Put(h.withOwner(r, body.Owner), name, body.Dashboard, pre)
+	if options.Owner == "" {
+		options.Owner = h.ownerInBody(r, body.Owner)
+	}
+	d, created, err := h.store.Put(r.Context(), name, body.Dashboard, options)
 	if err != nil {
 		return err
 	}
 	return writeDashboard(w, r, d, created)
 }
 
-// withOwner lets the member "owner" of an administrator's body stand for the parameter. Sending back what was read
+// ownerInBody lets the member "owner" of an administrator's body stand for the parameter. Sending back what was read
 // changes nothing, even if another user has that name by now.
-func (h dashboardHandlers) withOwner(r *http.Request, owner string) context.Context {
-	ctx := r.Context()
-	if owner == "" || saved.NamedOwner(ctx) != "" || callerOf(r).Can(access.Administer) != nil {
-		return ctx
+func (h dashboardHandlers) ownerInBody(r *http.Request, owner string) string {
+	if owner == "" || callerOf(r).Can(access.Administer) != nil {
+		return ""
 	}
-	if next, _ := h.store.NextHeader(ctx, r.PathValue("name")); strings.EqualFold(owner, next.Owner.Name) {
-		return ctx
+	if next, _ := h.store.NextHeader(r.Context(), r.PathValue("name"), ""); strings.EqualFold(owner, next.Owner.Name) {
+		return ""
 	}
-	return saved.WithOwner(ctx, owner)
+	return owner
 }
 
 func (h dashboardHandlers) remove(w http.ResponseWriter, r *http.Request) error {

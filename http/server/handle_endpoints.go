@@ -110,12 +110,12 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if def.SQL, err = fixDialect(r, def.SQL, body.Dialect, old.Body.SQL); err != nil {
 		return err
 	}
-	study, err := h.check(r, &def)
-	if err != nil {
+	options := putOptionsOf(r)
+	if options.Study, err = h.check(r, &def); err != nil {
 		return err
 	}
 
-	d, created, err := h.store.PutInStudy(r.Context(), r.PathValue("name"), def, study, preconditionOf(r))
+	d, created, err := h.store.Put(r.Context(), r.PathValue("name"), def, options)
 	if err != nil {
 		return err
 	}
@@ -127,11 +127,12 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 
 // check validates an endpoint with its owner's rights if it runs with those, and otherwise with the caller's.
 func (h endpointHandlers) check(r *http.Request, e *saved.Endpoint) (access.StudyRef, error) {
-	check := func(ctx context.Context) error { return endpoint.Check(ctx, h.sql.engine, e) }
+	check := func(ctx context.Context) (access.StudyRef, error) { return endpoint.Check(ctx, h.sql.engine, e) }
 	if e.RunAs == saved.RunAsOwner {
-		return h.store.TryAsOwner(r.Context(), r.PathValue("name"), check)
+		return h.store.TryAsOwner(r.Context(), r.PathValue("name"), namedOwner(r), check)
 	}
-	return "", check(r.Context())
+	_, err := check(r.Context())
+	return "", err
 }
 
 func (h endpointHandlers) remove(w http.ResponseWriter, r *http.Request) error {

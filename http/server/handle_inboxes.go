@@ -193,7 +193,7 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := cmp.Or(h.checkVisible(r), h.checkTables(r, body.Spec)); err != nil {
 		return err
 	}
-	change := inbox.Change{Spec: body.Spec, Paused: body.Paused, If: preconditionOf(r)}
+	change := inbox.Change{Spec: body.Spec, Paused: body.Paused, If: preconditionOf(r), Owner: namedOwner(r)}
 	change.If.Version = body.Version
 	v, err := h.inboxes.Put(r.Context(), r.PathValue("name"), change)
 	return writeInbox(w, v, err)

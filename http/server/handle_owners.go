@@ -93,7 +93,7 @@ func (h ownerHandlers) put(w http.ResponseWriter, r *http.Request) error {
 }
 
 // withOwnerParameter lets an administrator save an object for a user, so that it never has other rights than theirs.
-// It finds the route of each kind by its ID, such as putEndpoint.
+// It finds the route of each kind by its ID, such as putEndpoint. The handler must pass namedOwner on.
 func withOwnerParameter(routes []route) []route {
 	kinds := saved.ObjectKinds()
 	for i, rt := range routes {
@@ -101,9 +101,14 @@ func withOwnerParameter(routes []route) []route {
 			continue
 		}
 		routes[i].params = append(routes[i].params, "owner")
-		routes[i].handle = func(w http.ResponseWriter, r *http.Request) error {
-			return rt.handle(w, r.WithContext(saved.WithOwner(r.Context(), paramsOf(r).text("owner"))))
-		}
 	}
 	return routes
+}
+
+// namedOwner returns the user for whom the request saves an object, or "".
+func namedOwner(r *http.Request) string { return paramsOf(r).text("owner") }
+
+// putOptionsOf reads the choices of a request that saves a definition.
+func putOptionsOf(r *http.Request) saved.PutOptions {
+	return saved.PutOptions{If: preconditionOf(r), Owner: namedOwner(r)}
 }

@@ -140,7 +140,7 @@ func (h scheduleHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	v, created, err := h.schedules.Put(r.Context(), r.PathValue("name"), body.Spec, preconditionOf(r))
+	v, created, err := h.schedules.Put(r.Context(), r.PathValue("name"), body.Spec, putOptionsOf(r))
 	if created {
 		return writeSchedule(w, http.StatusCreated, v, err)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/saved"
 )
 
 // studyHandlers serves studies, from their application to their end.
@@ -182,11 +181,12 @@ func (h studyHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &body); err != nil {
 		return err
 	}
-	name, pre := r.PathValue("name"), study.Precondition{New: preconditionOf(r).IfNoneMatch == "*"}
+	name := r.PathValue("name")
+	options := study.PutOptions{New: preconditionOf(r).IfNoneMatch == "*", Applicant: namedOwner(r)}
 	if strings.EqualFold(cmp.Or(body.Name, name), name) { // otherwise it is a copy
-		pre.Version = body.Version
+		options.Version = body.Version
 	}
-	created, err := h.studies(r).Put(saved.WithOwner(r.Context(), paramsOf(r).text("owner")), name, body.Spec, pre)
+	created, err := h.studies(r).Put(r.Context(), name, body.Spec, options)
 	if err != nil {
 		return err
 	}

@@ -195,8 +195,8 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 
 // firstOwner returns the ID of the user whose a new private table is.
 func (h tableHandlers) firstOwner(r *http.Request, private bool) (string, error) {
-	owner, err := saved.NextOwner(r.Context(), callerOf(r).Rights, nil)
-	if err != nil || saved.NamedOwner(r.Context()) == "" {
+	owner, err := saved.NextOwner(callerOf(r).Rights, nil, namedOwner(r))
+	if err != nil || namedOwner(r) == "" {
 		return owner.UserID, err
 	}
 	if t, exists := h.catalog.Snapshot().Table(r.PathValue("t")); !private || exists && t.Owner != owner.UserID {

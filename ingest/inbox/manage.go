@@ -28,6 +28,7 @@ type Change struct {
 	Spec
 	Paused *bool // nil keeps a pause, so that saving resumes nothing by accident
 	If     saved.Precondition
+	Owner  string // see saved.PutOptions
 }
 
 var nameRule = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$`)
@@ -106,7 +107,7 @@ func (b *Inboxes) openForPut(ctx context.Context, name string, c Change) (e entr
 		}
 	}
 
-	if e.Owner, err = saved.NextOwner(ctx, caller.Rights, present); err != nil || e.Owner.UserID == "" {
+	if e.Owner, err = saved.NextOwner(caller.Rights, present, c.Owner); err != nil || e.Owner.UserID == "" {
 		return e, err
 	}
 	if author := permit.OwnerOf(ctx); isOwner && author.UserID == e.Owner.UserID {

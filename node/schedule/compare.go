@@ -41,7 +41,7 @@ func (s *Scheduler) SetComparison(ctx context.Context, t *schema.Table, on bool)
 	rights, spec := s.access.Rights(ctx), Spec{Compare: t.Name}
 	err := rights.CanOn(access.Manage, t)
 	if err == nil && on {
-		err = s.Check(ctx, &spec)
+		_, err = s.Check(ctx, &spec)
 	}
 	anybodys := access.WithPrincipal(ctx, access.Unrestricted(rights.Principal().Name))
 	for _, d := range s.comparisonsOf(t) {
@@ -56,7 +56,7 @@ func (s *Scheduler) SetComparison(ctx context.Context, t *schema.Table, on bool)
 	if saved.CheckName(name) != nil {
 		name = fmt.Sprint("compare-", t.ID)
 	}
-	_, _, err = s.Put(ctx, name, spec, saved.Precondition{IfNoneMatch: "*"})
+	_, _, err = s.Put(ctx, name, spec, saved.PutOptions{If: saved.Precondition{IfNoneMatch: "*"}})
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
@@ -61,18 +62,18 @@ func (s *Scheduler) find(ctx context.Context, name string) (definition, error) {
 
 // Put creates or replaces a schedule. What happens after it returns can start a run.
 func (s *Scheduler) Put(
-	ctx context.Context, name string, spec Spec, pre saved.Precondition,
-) (_ View, created bool, _ error) {
+	ctx context.Context, name string, spec Spec, options saved.PutOptions,
+) (_ View, created bool, err error) {
 	if err := saved.CheckName(name); err != nil {
 		return View{}, false, err
 	}
-	check := func(ctx context.Context) error { return s.Check(ctx, &spec) }
-	study, err := s.definitions.TryAsOwner(ctx, name, check)
+	check := func(ctx context.Context) (access.StudyRef, error) { return s.Check(ctx, &spec) }
+	options.Study, err = s.definitions.TryAsOwner(ctx, name, options.Owner, check)
 	if err != nil {
 		return View{}, false, err
 	}
 
-	d, created, err := s.definitions.PutInStudy(ctx, name, spec, study, pre)
+	d, created, err := s.definitions.Put(ctx, name, spec, options)
 	if err == nil {
 		err = s.advance(ctx, d.DefinitionRef)
 	}

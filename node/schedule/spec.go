@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
@@ -88,45 +89,46 @@ func errBadSpec(format string, args ...any) *errs.Error {
 }
 
 // Check finds what would make every run fail. ctx has the principal of the runs.
-func (s *Scheduler) Check(ctx context.Context, spec *Spec) error {
+// It returns the study in which the statement would run.
+func (s *Scheduler) Check(ctx context.Context, spec *Spec) (access.StudyRef, error) {
 	switch {
 	case spec.retries() < 0 || spec.retries() > maxRetries:
-		return errBadSpec("retries must be 0 to %d", maxRetries)
+		return "", errBadSpec("retries must be 0 to %d", maxRetries)
 	case len(spec.Notify) > maxDestinations:
-		return errBadSpec("notify may list %d destinations", maxDestinations)
+		return "", errBadSpec("notify may list %d destinations", maxDestinations)
 	}
 	if err := s.checkTrigger(ctx, spec); err != nil {
-		return err
+		return "", err
 	}
 	for _, to := range spec.Notify {
 		if err := s.cfg.Notices.Check(to); err != nil {
-			return err
+			return "", err
 		}
 	}
 
 	if spec.Remind != "" {
-		return s.checkMail(spec)
+		return "", s.checkMail(spec)
 	}
 	if spec.Compare != "" {
-		return s.checkComparison(ctx, spec)
+		return "", s.checkComparison(ctx, spec)
 	}
 	if err := spec.checkStatement(); err != nil {
-		return err
+		return "", err
 	}
 
 	sample := &Run{ID: "run", DueAt: s.cfg.Now(), Source: "source", Period: "2000-01"}
 	if spec.File != "" {
 		if _, err := s.locate(spec, sample); err != nil {
-			return err
+			return "", err
 		}
 	}
 	req := spec.request(sample)
 	req.DryRun, req.Key = true, ""
 	res, err := s.cfg.Engine.Query(ctx, req)
 	if err != nil {
-		return err
+		return "", err
 	}
-	return res.Close()
+	return res.Study, res.Close()
 }
 
 func (s *Scheduler) checkTrigger(ctx context.Context, spec *Spec) error {

@@ -32,10 +32,13 @@ func checkName(name string) error {
 	return nil
 }
 
-// Precondition guards against saving over what somebody else has written.
-type Precondition struct {
+// PutOptions are the choices of one Put.
+type PutOptions struct {
+	// These guard against saving over what somebody else has written.
 	Version uint64 // unless 0, that which the study must have
 	New     bool
+
+	Applicant string // of a new study, if an administrator applies for another user
 }
 
 func (o opened) checkVersion(version uint64) error {
@@ -46,16 +49,16 @@ func (o opened) checkVersion(version uint64) error {
 }
 
 // Put applies for a study, or changes one. What only narrows an approved study holds at once.
-func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Precondition) (created bool, _ error) {
+func (s Studies) Put(ctx context.Context, name string, spec Spec, options PutOptions) (created bool, _ error) {
 	if spec.capability() == catalog.CapBase && !s.Access.Catalog().Snapshot().Has(catalog.CapCohortConditions) {
 		spec.Title = "" // an ordinary application must not raise the format level, so it goes by its name
 	}
 	edit := s.edit(name, func(c *change) error {
 		if created = c.ID == ""; created {
-			if err := c.begin(ctx); err != nil {
+			if err := c.begin(options.Applicant); err != nil {
 				return err
 			}
-		} else if pre.New || !c.mayEdit() {
+		} else if options.New || !c.mayEdit() {
 			return errs.New(errs.Conflict, "study-exists", "there already is a study %q, which only its applicant "+
 				"and the stewards can change", c.Name).WithHint("choose another name for a new one")
 		}
@@ -68,7 +71,7 @@ func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Preconditi
 			return nil
 		}
 		next, err := spec.normalized(c.Reader)
-		if err := cmp.Or(c.checkVersion(pre.Version), err); err != nil {
+		if err := cmp.Or(c.checkVersion(options.Version), err); err != nil {
 			return err
 		}
 		return c.revise(next)
@@ -97,7 +100,7 @@ func (c *change) isUnchanged(spec Spec) bool {
 		!slices.ContainsFunc(latest.MemberIDs, isGone)
 }
 
-func (c *change) begin(ctx context.Context) (err error) {
+func (c *change) begin(applicant string) (err error) {
 	all, own := 0, 0
 	for name := range c.Snap.Records(catalog.StudyKind).Prefix("") {
 		all++
@@ -111,7 +114,7 @@ func (c *change) begin(ctx context.Context) (err error) {
 			maxApplications, maxStudies).WithHint("remove one first")
 	}
 	c.ID = rand.Text()
-	c.Applicant, err = saved.NextOwner(ctx, c.Rights, nil)
+	c.Applicant, err = saved.NextOwner(c.Rights, nil, applicant)
 	return cmp.Or(err, checkName(c.Name))
 }
 

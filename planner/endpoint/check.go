@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
@@ -28,22 +29,24 @@ func errDefinition(format string, args ...any) *errs.Error {
 
 // Check fills in a definition's defaults and validates it. It binds the query with the rights of the context's
 // principal, and reads no data.
-func Check(ctx context.Context, engine Engine, e *saved.Endpoint) error {
+// It returns the study in which the query would run.
+func Check(ctx context.Context, engine Engine, e *saved.Endpoint) (access.StudyRef, error) {
 	e.RunAs = cmp.Or(e.RunAs, saved.RunAsCaller)
 	e.Parameters = append([]saved.Parameter{}, e.Parameters...)
 	if e.RunAs != saved.RunAsCaller && e.RunAs != saved.RunAsOwner {
-		return errDefinition(`run_as is "caller" or "owner", not %.40q`, e.RunAs)
+		return "", errDefinition(`run_as is "caller" or "owner", not %.40q`, e.RunAs)
 	}
 	if err := checkStatement(e); err != nil {
-		return err
+		return "", err
 	}
 
 	samples, err := checkParameters(e)
 	if err != nil {
-		return err
+		return "", err
 	}
-	if err := describe(ctx, engine, e, samples); err != nil || len(samples) == len(e.Parameters) {
-		return err
+	study, err := describe(ctx, engine, e, samples)
+	if err != nil || len(samples) == len(e.Parameters) {
+		return study, err
 	}
 
 	// While a value is missing, the planner reports only wrong names. A missing GROUP BY shows with NULL too.
@@ -52,20 +55,21 @@ func Check(ctx context.Context, engine Engine, e *saved.Endpoint) error {
 			samples[p.Name] = nil
 		}
 	}
-	if fault := errs.As(describe(ctx, engine, e, samples)); fault != nil && fault.Code == errcode.NotGrouped {
-		return fault
+	withNulls, err := describe(ctx, engine, e, samples)
+	if fault := errs.As(err); fault != nil && fault.Code == errcode.NotGrouped {
+		return "", fault
 	}
-	return nil
+	return cmp.Or(study, withNulls), nil
 }
 
-func describe(ctx context.Context, engine Engine, e *saved.Endpoint, samples map[string]any) error {
+func describe(ctx context.Context, engine Engine, e *saved.Endpoint, samples map[string]any) (access.StudyRef, error) {
 	res, err := engine.Query(ctx, &planner.Request{
 		SQL: e.SQL, Params: samples, Zone: e.Zone, Database: e.Database, Describe: true, ReadOnly: true,
 	})
 	if err != nil {
-		return err
+		return "", err
 	}
-	return res.Close()
+	return res.Study, res.Close()
 }
 
 func checkStatement(e *saved.Endpoint) error {

@@ -60,33 +60,34 @@ func (s Definitions[B]) List(ctx context.Context) []Definition[B] {
 	return typedList[B](s.core().list(ctx))
 }
 
-// Put creates or replaces a definition; [NextOwner] says whose it is then. Repeating a Put changes nothing.
-func (s Definitions[B]) Put(
-	ctx context.Context, name string, body B, pre Precondition,
-) (_ Definition[B], created bool, _ error) {
-	return s.PutInStudy(ctx, name, body, "", pre)
+// PutOptions are the choices of one Put.
+type PutOptions struct {
+	If Precondition
+	// Owner names the user who gets the definition, which only an administrator may do; see [NextOwner].
+	Owner string
+	// Study is what TryAsOwner has returned for a definition that runs with its owner's rights. If it is empty, the
+	// definition keeps its study.
+	Study access.StudyRef
 }
 
-// PutInStudy is Put for a definition that runs with its owner's rights, in the study that TryAsOwner has returned. An
-// empty study leaves the definition the one that it has.
-func (s Definitions[B]) PutInStudy(
-	ctx context.Context, name string, body B, study access.StudyRef, pre Precondition,
+// Put creates or replaces a definition. Repeating a Put changes nothing.
+func (s Definitions[B]) Put(
+	ctx context.Context, name string, body B, options PutOptions,
 ) (_ Definition[B], created bool, _ error) {
-	d, created, err := s.core().put(ctx, name, &body, study, pre)
+	d, created, err := s.core().put(ctx, name, &body, options)
 	return typed[B](d), created, err
 }
 
-// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. It
-// returns the study for PutInStudy.
-func (s Definitions[B]) TryAsOwner(
-	ctx context.Context, name string, check func(context.Context) error,
-) (access.StudyRef, error) {
-	return s.core().tryAsOwner(ctx, name, check)
+// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. owner is
+// PutOptions.Owner, and the result is PutOptions.Study.
+func (s Definitions[B]) TryAsOwner(ctx context.Context, name, owner string, check Check) (access.StudyRef, error) {
+	return s.core().tryAsOwner(ctx, name, owner, check)
 }
 
 // NextHeader checks that the caller may Put a definition, and returns its header with the owner that it would have.
-func (s Definitions[B]) NextHeader(ctx context.Context, name string) (Header, error) {
-	return s.core().nextHeader(ctx, name)
+// owner is PutOptions.Owner.
+func (s Definitions[B]) NextHeader(ctx context.Context, name, owner string) (Header, error) {
+	return s.core().nextHeader(ctx, name, owner)
 }
 
 // Amend lets the owner or an administrator change a body even if it is granted. It is for switches such as a pause,

@@ -56,7 +56,7 @@ func (f fixture) want(code string, err error) {
 
 func (f fixture) put(code, user, name, text string) saved.Definition[note] {
 	f.t.Helper()
-	d, _, err := f.Put(f.as(user), name, note{text}, saved.Precondition{})
+	d, _, err := f.Put(f.as(user), name, note{text}, saved.PutOptions{})
 	f.want(code, err)
 	return d
 }
@@ -125,10 +125,10 @@ func TestVersionsAndLimits(t *testing.T) {
 		t.Errorf("level %d", level)
 	}
 	for _, code := range []string{"", "definition-changed"} {
-		_, _, err := f.Put(f.as("ada"), "n", note{"2"}, saved.Precondition{IfMatch: first.ETag()})
+		_, _, err := f.Put(f.as("ada"), "n", note{"2"}, saved.PutOptions{If: saved.Precondition{IfMatch: first.ETag()}})
 		f.want(code, err)
 	}
-	_, _, err := f.Put(f.as("ada"), "n", note{}, saved.Precondition{IfNoneMatch: "*"})
+	_, _, err := f.Put(f.as("ada"), "n", note{}, saved.PutOptions{If: saved.Precondition{IfNoneMatch: "*"}})
 	f.want("definition-exists", err)
 
 	f.put("bad-name", "ada", "a.b", "")
@@ -143,7 +143,7 @@ func TestVersionsAndLimits(t *testing.T) {
 func TestUnknownMemberFailsClosed(t *testing.T) {
 	f := newFixture(t)
 	later := saved.Definitions[map[string]int]{Kind: f.Kind, Access: f.Access}
-	_, _, err := later.Put(f.as("ada"), "n", map[string]int{"restriction": 1}, saved.Precondition{})
+	_, _, err := later.Put(f.as("ada"), "n", map[string]int{"restriction": 1}, saved.PutOptions{})
 	f.want("", err)
 
 	f.get("corrupt-definition", "ada")

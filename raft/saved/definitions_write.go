@@ -34,7 +34,7 @@ func CheckName(name string) error {
 }
 
 func (s definitionStore) put(
-	ctx context.Context, name string, body any, study access.StudyRef, pre Precondition,
+	ctx context.Context, name string, body any, options PutOptions,
 ) (d untypedDefinition, created bool, err error) {
 	checkName := CheckName
 	if s.kind == access.Function {
@@ -44,7 +44,7 @@ func (s definitionStore) put(
 		return d, false, err
 	}
 
-	if study != "" {
+	if options.Study != "" {
 		if err := s.access.Require(ctx, catalog.CapStudyContext); err != nil {
 			return d, false, err
 		}
@@ -52,7 +52,7 @@ func (s definitionStore) put(
 
 	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
 		created = stored == ""
-		if d, err = s.openForPut(ctx, e.Actor(), name, stored, pre); err != nil {
+		if d, err = s.openForPut(e.Actor(), name, stored, options); err != nil {
 			return "", err
 		}
 		if !created && !sameJSON(d.Body, body) { // the owner of a granted one may only choose its study
@@ -60,7 +60,7 @@ func (s definitionStore) put(
 				return "", err
 			}
 		}
-		d.Body, d.Owner.Study = body, cmp.Or(study, d.Owner.Study)
+		d.Body, d.Owner.Study = body, cmp.Or(options.Study, d.Owner.Study)
 		return s.encodeNext(&d, stored)
 	})
 	return d, created, err
@@ -72,28 +72,26 @@ func sameJSON(a, b any) bool {
 	return errA == nil && errB == nil && string(textA) == string(textB)
 }
 
-func (s definitionStore) tryAsOwner(
-	ctx context.Context, name string, check func(context.Context) error,
-) (access.StudyRef, error) {
-	h, err := s.nextHeader(ctx, name)
+func (s definitionStore) tryAsOwner(ctx context.Context, name, owner string, check Check) (access.StudyRef, error) {
+	h, err := s.nextHeader(ctx, name, owner)
 	if err != nil {
 		return "", err
 	}
 	return h.Object().TryAsOwner(ctx, s.access.Rights(ctx), h.Version > 0, check)
 }
 
-func (s definitionStore) nextHeader(ctx context.Context, name string) (Header, error) {
+func (s definitionStore) nextHeader(ctx context.Context, name, owner string) (Header, error) {
 	if err := s.access.Catalog().Barrier(ctx); err != nil {
 		return Header{}, err
 	}
 	stored, _ := s.records().Get(s.kind.RecordName(name))
-	d, err := s.openForPut(ctx, s.access.Rights(ctx), name, stored, Precondition{})
+	d, err := s.openForPut(s.access.Rights(ctx), name, stored, PutOptions{Owner: owner})
 	return d.Header, err
 }
 
 // openForPut returns the definition that a Put replaces, or a new one of version 0, with its next owner.
 func (s definitionStore) openForPut(
-	ctx context.Context, r *access.Rights, name, stored string, pre Precondition,
+	r *access.Rights, name, stored string, options PutOptions,
 ) (d untypedDefinition, err error) {
 	check := CanDefine
 	if s.kind == access.Cohort || s.kind == access.Dashboard {
@@ -104,8 +102,8 @@ func (s definitionStore) openForPut(
 	}
 	if stored == "" {
 		d.DefinitionRef = access.DefinitionRef{Kind: s.kind, ID: rand.Text(), Name: name}
-		d.Owner, err = NextOwner(ctx, r, nil)
-		return d, cmp.Or(err, pre.CheckHeader(Header{}, s.describe(name)), s.checkCount(r))
+		d.Owner, err = NextOwner(r, nil, options.Owner)
+		return d, cmp.Or(err, options.If.CheckHeader(Header{}, s.describe(name)), s.checkCount(r))
 	}
 
 	d, damage := s.decode(name, stored)
@@ -113,10 +111,10 @@ func (s definitionStore) openForPut(
 	if d.awaitsChoiceOf(r) {
 		refusal = nil
 	}
-	if err := cmp.Or(refusal, damage, pre.CheckHeader(d.Header, s.describe(name))); err != nil {
+	if err := cmp.Or(refusal, damage, options.If.CheckHeader(d.Header, s.describe(name))); err != nil {
 		return d, err
 	}
-	d.Owner, err = NextOwner(ctx, r, &d.Owner)
+	d.Owner, err = NextOwner(r, &d.Owner, options.Owner)
 	return d, err
 }
 

@@ -2,7 +2,6 @@ package saved
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 
 	"github.com/assaydb/assay/raft/access"
@@ -53,23 +52,9 @@ func (o Owner) Explain(caller *access.Rights, err error) error {
 	return err
 }
 
-type namedOwnerKey struct{}
-
-// WithOwner returns a context in which what is saved goes to the named user. An empty name names nobody.
-func WithOwner(ctx context.Context, user string) context.Context {
-	return context.WithValue(ctx, namedOwnerKey{}, user)
-}
-
-// NamedOwner returns the user of [WithOwner], or "".
-func NamedOwner(ctx context.Context) string {
-	user, _ := ctx.Value(namedOwnerKey{}).(string)
-	return user
-}
-
 // NextOwner decides whose an object is once the caller has saved it, for every kind. It stays with its present owner,
-// which is nil if it is new and becomes the caller's, unless an administrator has named another with [WithOwner].
-func NextOwner(ctx context.Context, caller *access.Rights, present *Owner) (Owner, error) {
-	name := NamedOwner(ctx)
+// which is nil if it is new and becomes the caller's, unless an administrator has given the name of another.
+func NextOwner(caller *access.Rights, present *Owner, name string) (Owner, error) {
 	switch p := caller.Principal(); {
 	case name == "" && present != nil:
 		return *present, nil

@@ -12,9 +12,18 @@ import (
 // A Trial binds an object's statement with a principal's rights, and returns the study in which that ran, or "".
 type Trial func(access.Principal) (access.StudyRef, error)
 
-// NextStudy decides which study an object records when the caller saves it, for every kind. It is the first of these:
-// the study that its owner has chosen, the one that it has, and the one through which its statement reads today. trial
-// runs only for the last. existed says that the object is not new.
+// A Check finds what would keep the context's principal from running an object. It returns the study in which the
+// object's statement ran, or "".
+type Check func(context.Context) (access.StudyRef, error)
+
+// NextStudy decides which study an object records when the caller saves it, for every kind. The first rule that gives
+// a study counts:
+//
+//  1. the study that the caller has chosen, if the caller is the owner
+//  2. the study that the object has recorded
+//  3. the study through which the object's statement reads today, which trial finds
+//
+// existed says that the object is not new.
 func (o Object) NextStudy(caller *access.Rights, existed bool, trial Trial) (access.StudyRef, error) {
 	if chosen := caller.ChosenStudy(); chosen != "" && o.Owner.is(caller) {
 		return chosen, nil
@@ -39,26 +48,16 @@ func (o Object) NextStudy(caller *access.Rights, existed bool, trial Trial) (acc
 	return found, err
 }
 
-type trialKey struct{}
-
-// ReportStudy is how the engine tells TryAsOwner in which study a statement ran. It calls study only during a trial.
-func ReportStudy(ctx context.Context, study func() access.StudyRef) {
-	if found, ok := ctx.Value(trialKey{}).(*access.StudyRef); ok {
-		*found = cmp.Or(*found, study())
-	}
-}
-
 // TryAsOwner runs a check of the object with its owner's rights, in the study that NextStudy finds, and returns that.
 // The audit log says who has caused it.
 func (o Object) TryAsOwner(
-	ctx context.Context, caller *access.Rights, existed bool, check func(context.Context) error,
+	ctx context.Context, caller *access.Rights, existed bool, check Check,
 ) (_ access.StudyRef, err error) {
 	if p := caller.Principal(); p.UserID != o.Owner.UserID {
 		ctx = audit.WithProtocol(ctx, "check", "for "+p.Name)
 	}
 	trial := func(p access.Principal) (access.StudyRef, error) {
-		var found access.StudyRef
-		err := check(context.WithValue(access.WithPrincipal(ctx, p), trialKey{}, &found))
+		found, err := check(access.WithPrincipal(ctx, p))
 		return found, o.Owner.Explain(caller, err)
 	}
 

@@ -168,8 +168,8 @@ func assemble(cfg Config) *Loader {
 	if cfg.Cluster != nil {
 		commits.CheckLevel = cfg.Cluster.CheckLevel
 	}
-	commits.BeforeExchange = func(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error {
-		return l.rewriter.CarryOptOuts(ctx, t, cmd, mixUp)
+	commits.BeforeExchange = func(ctx context.Context, t *schema.Table, cmd catalog.Command) error {
+		return l.rewriter.CarryOptOuts(ctx, t, cmd)
 	}
 	l.committer = txn.New(commits)
 

@@ -148,7 +148,7 @@ type reusedFlag struct{ approves, mixUp bool }
 
 func (f *reusedFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.approves, "approve-reused", false, "proceed even if a key then names another patient")
-	cmd.Flags().BoolVar(&f.mixUp, "mix-up", false, "rows that leave a patient who has opted out were somebody else's")
+	cmd.Flags().BoolVar(&f.mixUp, "mix-up", false, "rows that change their patient number were another patient's")
 }
 
 func (f *reusedFlag) query() string {

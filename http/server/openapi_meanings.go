@@ -28,7 +28,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"slowest":              {"list the slowest queries first, and not the newest", switchValues},
 	"within":               {text: "only the queries that have run within this time before now, such as 1h"},
 	"mix_up": {
-		"rows that leave a patient who has opted out were another patient's; it answers the error opt-out-unclear",
+		"rows that change their patient number were another patient's; it answers the error opt-out-unclear",
 		switchValues,
 	},
 	"at": {

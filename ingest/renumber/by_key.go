@@ -30,6 +30,7 @@ func (f *Finder) earlierByKey(ctx context.Context, h *History, e *Earlier) error
 }
 
 // sharedResults returns all versions of the results that have had both a wanted patient and another one.
+// The versions before and after a commit that Finder.mixUps lists count as different results.
 func (f *Finder) sharedResults(ctx context.Context, h *History) (map[version][]row, error) {
 	whole := f.keyHasSubject()
 	results := map[version][]row{}
@@ -63,7 +64,7 @@ func (f *Finder) sharedResults(ctx context.Context, h *History) (map[version][]r
 			return !slices.ContainsFunc(rows, func(r row) bool { return !f.Wanted(r.Patient) })
 		})
 	}
-	return results, nil
+	return f.splitAtMixUps(results), nil
 }
 
 // resultOf returns what the versions of a result have in common. If the subject is a part of the key, the rest of the

@@ -128,6 +128,7 @@ func countRows(rows []row, test func(row) bool) (n int) {
 }
 
 // eachUpdate visits the UPDATEs that are still in force, the latest first, with the delivery before and after each.
+// It skips those that Finder.mixUps lists.
 func (f *Finder) eachUpdate(
 	ctx context.Context, h *History, visit func(old, updated *catalog.Delivery, changed []group),
 ) error {
@@ -138,9 +139,13 @@ func (f *Finder) eachUpdate(
 		return cmp.Compare(second.Index, first.Index)
 	})
 
+	mixUps := f.mixUps()
 	for _, d := range updates {
 		old, ok := f.Snap.Delivery(d.Replaced[0])
 		if !ok || old.Purged || old.Superseded != d.ID { // it has expired, or the statement was reverted
+			continue
+		}
+		if slices.Contains(mixUps, old.Removed) {
 			continue
 		}
 		groups, err := f.difference(ctx, f.definitionOf(old), f.Snap.RowsOf(old.ID), f.Snap.RowsOf(d.ID))

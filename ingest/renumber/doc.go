@@ -4,6 +4,9 @@
 // ties the versions of a result together (by_key.go), and so does the difference between a delivery before and after an
 // UPDATE (by_update.go).
 //
+// The rows do not tell whether a move was a mix-up, so the catalog lists the commits that were declared one
+// (mix_up.go).
+//
 // A [Finder] looks back from some patients to the [Earlier] versions of their results, ahead to the numbers that
 // they have become, and to the moves that a commit would make.
 //

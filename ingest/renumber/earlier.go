@@ -94,8 +94,15 @@ type version struct {
 	content uint64
 }
 
-// Earlier finds the earlier versions in one source.
+// Earlier finds the earlier versions in one source. They include those from before a mix-up, since the result was the
+// wanted patient's all along.
 func (f *Finder) Earlier(ctx context.Context, h *History) (*Earlier, error) {
+	all := *f
+	all.followsMixUps = true
+	return all.earlier(ctx, h)
+}
+
+func (f *Finder) earlier(ctx context.Context, h *History) (*Earlier, error) {
 	e := &Earlier{
 		Numbers: map[Patient]uint64{}, versions: map[version]bool{},
 		definitions: map[catalog.Slot]map[uint32]*schema.Table{},

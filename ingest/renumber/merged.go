@@ -8,10 +8,11 @@ import (
 
 // Merged lists the earlier numbers of the wanted patients that were left without any row, in the sources that pass a
 // test. Rows that have arrived under such a number since do not matter, because a hospital may go on using it.
+// A declared mix-up merges nobody.
 func (f *Finder) Merged(ctx context.Context, concerned func(source string) bool) ([]Patient, error) {
 	movedAt := map[Patient]uint64{}
 	for _, h := range f.Histories(concerned) {
-		earlier, err := f.Earlier(ctx, h)
+		earlier, err := f.earlier(ctx, h)
 		if err != nil {
 			return nil, err
 		}

@@ -25,6 +25,8 @@ type Finder struct {
 	Snap   *catalog.Snapshot
 	Table  *schema.Table // it must have a subject
 	Wanted func(Patient) bool
+
+	followsMixUps bool // see mix_up.go
 }
 
 // Cell returns the canonical text of an identifier or a source, which is valid until the vector changes.
@@ -64,6 +66,7 @@ type row struct {
 	Patient
 	delivery *catalog.Delivery // nil in Locate
 	shelf    schema.Shelf
+	writer   schema.ID // the delivery that wrote its segment
 	position int64
 	key      string // the cells of the table's key other than the subject
 
@@ -140,7 +143,7 @@ func (f *Finder) eachRow(
 			}
 
 			for i := range b.Len {
-				r := row{Patient: PatientAt(who, i), shelf: seg.Shelf(), key: keyAt(key, byID, i)}
+				r := row{Patient: PatientAt(who, i), shelf: seg.Shelf(), writer: seg.Delivery, key: keyAt(key, byID, i)}
 				r.position = byID[schema.RowPositionID].Int64(i)
 				if whole {
 					r.hashCells(t, patient, inKey, byID, i)

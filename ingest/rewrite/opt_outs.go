@@ -21,9 +21,10 @@ import (
 // An opt-out is carried over just before the commit that renumbers its rows. If that commit fails, the new entry stays
 // and hides too much. The other order could show the patient.
 
-// carryThroughUpdate carries opt-outs and cohorts over to the numbers that a statement assigns.
+// carryThroughUpdate carries opt-outs and cohorts over to the numbers that a statement assigns. The rows of a
+// mix-up were another patient's, so nothing follows them.
 func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error {
-	if a.Renumbering == nil {
+	if a.Renumbering == nil || a.MixUp {
 		return nil
 	}
 	lists := rw.writer.Lists(rw.writer.Snapshot())
@@ -54,7 +55,7 @@ func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error
 	if err != nil {
 		return err
 	}
-	if err := rw.carry(ctx, carries, a.MixUp); err != nil || a.MixUp {
+	if err := rw.carry(ctx, carries); err != nil {
 		return err
 	}
 	return rw.carryCohorts(ctx, cohorts)
@@ -106,7 +107,7 @@ func describeCarried(entries int, list *schema.Table) string {
 
 // CarryOptOuts is txn.Config.BeforeExchange. It carries opt-outs over to the numbers that results get when a delivery
 // is approved or reverted.
-func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error {
+func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catalog.Command) error {
 	before := rw.writer.Snapshot()
 	carries, err := rw.writer.Lists(before).Carries(ctx, t)
 	if err != nil || len(carries) == 0 {
@@ -122,14 +123,14 @@ func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catal
 			return err
 		}
 	}
-	return rw.carry(ctx, carries, mixUp)
+	return rw.carry(ctx, carries)
 }
 
 // carry adds no entry unless every list can follow.
-func (rw *Rewriter) carry(ctx context.Context, carries []*roster.Carry, mixUp bool) (err error) {
+func (rw *Rewriter) carry(ctx context.Context, carries []*roster.Carry) (err error) {
 	entries := make([]*batch.Batch, len(carries))
 	for i, c := range carries {
-		if entries[i], err = c.Plan(ctx, mixUp); err != nil {
+		if entries[i], err = c.Plan(ctx); err != nil {
 			return err
 		}
 	}

@@ -91,8 +91,8 @@ func (c *Carry) Add(m renumber.Move) {
 //
 // If all rows of a number move to one other number, the two are one person, and both must be listed if either is. If
 // only some rows of a listed number move, they may have been another patient's all along. Plan then refuses, unless the
-// new number is listed too or mixUp says so.
-func (c *Carry) Plan(ctx context.Context, mixUp bool) (*batch.Batch, error) {
+// new number is listed too.
+func (c *Carry) Plan(ctx context.Context) (*batch.Batch, error) {
 	if err := c.countRows(ctx); err != nil {
 		return nil, err
 	}
@@ -104,7 +104,7 @@ func (c *Carry) Plan(ctx context.Context, mixUp bool) (*batch.Batch, error) {
 		}
 		for to := range o.to {
 			// When numbers are shifted or swapped, the listed number that a row gets was somebody else's.
-			joinsListed := !listed(from) && c.origins[to] == nil && !mixUp
+			joinsListed := !listed(from) && c.origins[to] == nil
 			if joinsListed {
 				added[from] = true
 			} else if !listed(to) && to.Identifier != "" {
@@ -120,7 +120,7 @@ func (c *Carry) Plan(ctx context.Context, mixUp bool) (*batch.Batch, error) {
 			unclear = append(unclear, o)
 		}
 	}
-	if len(unclear) > 0 && !mixUp {
+	if len(unclear) > 0 {
 		return nil, c.errUnclear(unclear)
 	}
 	return c.rowsFor(added), nil

@@ -42,6 +42,7 @@ func (tx *Tx) CommitChange(ctx context.Context, c Change) (*catalog.Change, erro
 		return found
 	}
 	if tookEffect(err, isCommitted) {
+		tx.recordMixUp(ctx, c.Command, committed.Index)
 		return &committed, nil
 	}
 

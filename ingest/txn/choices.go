@@ -2,9 +2,14 @@ package txn
 
 import (
 	"context"
+	"time"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -13,7 +18,8 @@ import (
 type Choices struct {
 	// ApproveReused lets a result supersede one that has its key and another patient.
 	ApproveReused bool
-	// MixUp says that the rows which leave a patient's number were another patient's all along.
+	// MixUp says that the rows which leave a patient's number were another patient's all along. Commit records
+	// that, so that the two numbers never count as one patient.
 	MixUp bool
 }
 
@@ -49,4 +55,32 @@ func (tx *Tx) declaresMixUp(ctx context.Context, t *schema.Table, cmd catalog.Co
 		return tx.choices.MixUp && tx.destination().Caller(ctx).Holds(access.Approve, t)
 	}
 	return tx.choices.MixUp
+}
+
+// mixUpRetryPause separates the attempts to record a mix-up, which go on for OutcomeTimeout.
+const mixUpRetryPause = 200 * time.Millisecond
+
+// recordMixUp follows a commit, because only then is its index known. The rows have moved, so it goes on even if the
+// client has left.
+func (tx *Tx) recordMixUp(ctx context.Context, cmd catalog.Command, index uint64) {
+	if !tx.choices.MixUp || tx.outer != nil {
+		return
+	}
+	t, exists := tx.committer.Snapshot().TableByID(tx.Snapshot().ChangedTable(cmd))
+	if !exists || !t.HasSubject() || !tx.declaresMixUp(ctx, t, cmd) {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), OutcomeTimeout)
+	defer cancel()
+	err := protection.RecordMixUp(ctx, tx.committer.cfg.Catalog, t.ID, index)
+	for errs.Is(err, errs.Unavailable) && loop.Sleep(ctx, mixUpRetryPause) {
+		err = protection.RecordMixUp(ctx, tx.committer.cfg.Catalog, t.ID, index)
+	}
+	if err != nil {
+		tx.destination().Logger.Warn("could not record a mix-up", "table", t.Name, "index", index, "error", err)
+		expr.WarningsOf(ctx).Add(expr.Warning{Code: "mix-up-not-recorded", Message: "the rows have moved, but the " +
+			"mix-up could not be recorded, so the two numbers may later count as one patient; revert the step and " +
+			"repeat it, and declare the mix-up both times"})
+	}
 }

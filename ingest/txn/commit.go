@@ -20,6 +20,14 @@ import (
 // several commands needs SetCompared or CompareKeysOf.
 func (tx *Tx) Commit(ctx context.Context, last ...catalog.Command) (catalog.Result, error) {
 	commands := slices.Concat(tx.commands, last)
+	res, err := tx.commit(ctx, commands)
+	if err == nil && len(commands) > 0 {
+		tx.recordMixUp(ctx, commands[0], res.Index)
+	}
+	return res, err
+}
+
+func (tx *Tx) commit(ctx context.Context, commands []catalog.Command) (catalog.Result, error) {
 	switch {
 	case len(commands) == 0:
 		return catalog.Result{}, nil
@@ -89,8 +97,9 @@ func (tx *Tx) beforeExchange(ctx context.Context, cmd catalog.Command) error {
 	switch catalog.Cause(cmd).(type) {
 	case *catalog.DecideDelivery, *catalog.RevertDelivery, *catalog.Undo:
 		snap := tx.committer.Snapshot()
-		if t, ok := snap.TableByID(snap.ChangedTable(cmd)); ok && t.HasSubject() {
-			return hook(ctx, t, cmd, tx.declaresMixUp(ctx, t, cmd))
+		t, ok := snap.TableByID(snap.ChangedTable(cmd))
+		if ok && t.HasSubject() && !tx.declaresMixUp(ctx, t, cmd) {
+			return hook(ctx, t, cmd)
 		}
 	}
 	return nil

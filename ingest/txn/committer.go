@@ -27,8 +27,8 @@ type Config struct {
 	// CheckLevel returns why the cluster neither has a format level nor can rise to it. It is nil on a single node.
 	CheckLevel func(ctx context.Context, level catalog.Level) error
 	// BeforeExchange is called before an approval, revert or UNDO is proposed for a table with a subject, and may
-	// refuse it. mixUp says that a caller who may do so has declared one. It is optional.
-	BeforeExchange func(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error
+	// refuse it. It is not called for a declared mix-up. It is optional.
+	BeforeExchange func(ctx context.Context, t *schema.Table, cmd catalog.Command) error
 }
 
 // Committer begins transactions. A node has one, which is safe for concurrent use.

@@ -67,6 +67,7 @@ const (
 	PublicationKind     = "publication"
 	PrunedColumnKind    = "pruned-column"
 	ColumnTraitsKind    = "column-traits"
+	MixUpKind           = "mix-up"
 	EmbargoKind         = "embargo"
 	TokenKind           = "token"
 	SessionKind         = "session"
@@ -180,6 +181,7 @@ var kinds = []Kind{
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: ColumnTraitsKind, Scope: TableScope, Class: State, Level: LevelBase},
+	{Name: MixUpKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: SummaryFailureKind, Scope: TableScope, Class: State, Level: LevelFailClosed},
 	{Name: StaleKeysKind, Scope: TableScope, Class: State, Level: LevelKinds},
 	{Name: SeenKind, Scope: TableScope, Class: State, Level: LevelKinds},

@@ -1,6 +1,6 @@
 // Package protection keeps what protects patients in force while tables are created, dropped and renamed.
 //
 // [Prepare] provides what protected tables share. [Vacate] and [Inherit] pass a subject and its protection on to the
-// next table of a name. [UseOf] says what a table does as a list of people. Who may read what is decided in package
-// access. The package has no state and no goroutines.
+// next table of a name. [UseOf] says what a table does as a list of people. [RecordMixUp] remembers that a commit
+// has merged no patients. Who may read what is decided in package access. The package has no state and no goroutines.
 package protection

@@ -86,7 +86,7 @@ func (s *Service) checkPassword(
 		if isRemembered() && allowance == throttle.KnownAddress(user.ID, from.client()) {
 			return limiter.Check(allowance)
 		}
-		return limiter.Try(ctx, allowance, guess)
+		return limiter.TryPassword(ctx, allowance, guess)
 	})
 	if errs.Is(err, errs.Unauthed) && !s.view.current(ctx) {
 		return nil, errStale()

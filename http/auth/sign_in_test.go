@@ -163,6 +163,39 @@ func TestStrangersCannotKeepAUserOut(t *testing.T) {
 	})
 }
 
+func TestNewPasswordEndsTheWait(t *testing.T) {
+	withAda(t, func(t *testing.T, r rig) {
+		browser := remote.WithBrowser("hers")
+		id, recovery := r.signIn(api.Login{NewFactor: r.newFactor()}, browser, "")
+		exhaust := func(req api.Login, code string) {
+			t.Helper()
+			for range 10 {
+				r.signIn(req, browser, code)
+			}
+			r.signIn(req, browser, "too-many-attempts")
+		}
+		reset := func() {
+			t.Helper()
+			link, err := r.StartReset(t.Context(), id.UserID)
+			must(t, err)
+			_, err = r.AcceptInvitation(t.Context(), link.Code, goodPassword, browser)
+			must(t, err)
+		}
+
+		exhaust(api.Login{Password: "forgotten"}, "bad-credentials")
+		reset()
+		r.signIn(api.Login{Code: recovery[0]}, browser, "")
+
+		exhaust(api.Login{Password: "forgotten"}, "bad-credentials")
+		r.setPassword(goodPassword) // by an administrator
+		r.signIn(api.Login{Code: recovery[1]}, browser, "")
+
+		exhaust(api.Login{Code: "1"}, "wrong-code")
+		reset()
+		r.signIn(api.Login{Code: recovery[2]}, browser, "too-many-attempts")
+	})
+}
+
 func TestForgottenPassword(t *testing.T) {
 	withAda(t, func(t *testing.T, r rig) {
 		id, _ := r.signIn(api.Login{NewFactor: r.newFactor()}, remote, "")

@@ -94,7 +94,7 @@ func (c *Change) verify(ctx context.Context, name string, old *sqlparse.Secret) 
 	if err != nil {
 		return err
 	}
-	return c.Store.Guesses.Try(ctx, throttle.SignedIn(u.ID), func(ctx context.Context) error {
+	return c.Store.Guesses.TryPassword(ctx, throttle.SignedIn(u.ID), func(ctx context.Context) error {
 		if ok, err := password.Verify(ctx, u.PasswordHash, plain); ok || err != nil {
 			return err
 		}

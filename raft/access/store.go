@@ -89,24 +89,48 @@ func (s *Store) Write(ctx context.Context, cmd *catalog.WriteRecords) error {
 // Update applies the changes that fn makes, atomically and on behalf of the context's principal. fn must return the
 // errors of the Edit. It runs again if the policy changes concurrently, so every check holds for the stored result.
 func (s *Store) Update(ctx context.Context, fn func(*Edit) error) error {
+	changes, err := s.update(ctx, fn)
+	if err != nil {
+		return err
+	}
+	for _, c := range changes {
+		if c.After.PasswordHash != c.Before.PasswordHash {
+			s.Guesses.ForgivePasswords(ctx, c.After.ID)
+		}
+	}
+	return nil
+}
+
+func (s *Store) update(ctx context.Context, fn func(*Edit) error) (changes []CredentialChange, _ error) {
 	select {
 	case s.editing <- struct{}{}:
 		defer func() { <-s.editing }()
 	case <-ctx.Done():
-		return ctx.Err()
+		return nil, ctx.Err()
 	}
 
-	return catalog.RetryOnConflict(func() error { return s.tryUpdate(ctx, fn) })
+	err := catalog.RetryOnConflict(func() error {
+		if err := s.catalog.Barrier(ctx); err != nil {
+			return err
+		}
+		var before *Policy
+		cmd, err := s.Rehearse(ctx, func(e *Edit) error {
+			before = e.actor.policy
+			return fn(e)
+		})
+		if err != nil {
+			return err
+		}
+		changes = credentialChanges(before, cmd)
+		return s.commit(ctx, cmd)
+	})
+	return changes, err
 }
 
-func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
-	if err := s.catalog.Barrier(ctx); err != nil {
-		return err
-	}
-
-	cmd, err := s.Rehearse(ctx, fn)
-	if err != nil || len(cmd.Put) == 0 {
-		return err
+// commit proposes the command of an edit, after raising the format level as far as its records need.
+func (s *Store) commit(ctx context.Context, cmd *catalog.WriteRecords) error {
+	if len(cmd.Put) == 0 {
+		return nil
 	}
 
 	if slices.ContainsFunc(cmd.Put, hasStrictWarnings) {
@@ -130,7 +154,7 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 		}
 	}
 	if slices.ContainsFunc(cmd.Put, catalog.Record.DropsDatabase) {
-		_, err = s.catalog.Propose(ctx, &catalog.DropDatabase{Records: *cmd, At: time.Now().UnixMicro()})
+		_, err := s.catalog.Propose(ctx, &catalog.DropDatabase{Records: *cmd, At: time.Now().UnixMicro()})
 		return err
 	}
 	return s.Write(ctx, cmd)

@@ -29,3 +29,6 @@ func KnownAddress(userID, address string) Allowance {
 
 // SignedIn is the allowance of a user who is signed in, and confirms a change with the password.
 func SignedIn(userID string) Allowance { return Allowance("signed in " + userID) }
+
+// belongsTo is false for Strangers, which several names may share.
+func (a Allowance) belongsTo(userID string) bool { return strings.HasSuffix(string(a), " "+userID) }

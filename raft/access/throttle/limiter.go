@@ -32,9 +32,10 @@ type Limiter struct {
 }
 
 type guess struct {
-	id      uint64
-	wrong   bool // otherwise it is still being checked
-	expires time.Time
+	id       uint64
+	wrong    bool // otherwise it is still being checked
+	password bool // see Event.Password
+	expires  time.Time
 }
 
 // Event is one step of a guess. It travels between nodes.
@@ -42,12 +43,16 @@ type Event struct {
 	Allowance Allowance `json:"allowance"`
 	Guess     uint64    `json:"guess"`
 	Step      string    `json:"step"`
+
+	Password bool   `json:"password,omitempty"` // a wrong guess was at a password, and not at a code
+	UserID   string `json:"user_id,omitempty"`  // whose wrong passwords are forgiven
 }
 
 const (
 	stepReserve = "reserve"
 	stepRelease = "release"
 	stepFail    = "fail"
+	stepForgive = "forgive" // release 0.5 ignores it
 )
 
 // Verdict is a node's answer to a reservation. The values travel between nodes, and a higher one is stricter.
@@ -63,17 +68,32 @@ const (
 // Try runs check unless the allowance is used up. Every error counts as a wrong guess. The context of check is never
 // canceled, so that hanging up neither saves a wrong guess nor wastes a right one.
 func (l *Limiter) Try(ctx context.Context, a Allowance, check func(context.Context) error) error {
+	return l.try(ctx, Event{Allowance: a}, check)
+}
+
+// TryPassword is Try for a guess that ForgivePasswords may take back.
+func (l *Limiter) TryPassword(ctx context.Context, a Allowance, check func(context.Context) error) error {
+	return l.try(ctx, Event{Allowance: a, Password: true}, check)
+}
+
+func (l *Limiter) try(ctx context.Context, event Event, check func(context.Context) error) (err error) {
 	ctx = context.WithoutCancel(ctx)
-	id, err := l.reserve(ctx, a)
-	if err != nil {
+	if event.Guess, err = l.reserve(ctx, event.Allowance); err != nil {
 		return err
 	}
-	if err := check(ctx); err != nil {
-		l.publish(ctx, Event{a, id, stepFail})
-		return err
+	event.Step = stepRelease
+	if err = check(ctx); err != nil {
+		event.Step = stepFail
 	}
-	l.publish(ctx, Event{a, id, stepRelease})
-	return nil
+	l.publish(ctx, event)
+	return err
+}
+
+// ForgivePasswords stops counting the wrong passwords in a user's own allowances, once the user has a new password.
+// Wrong codes still count. Otherwise, whoever reads the user's mail could reset the password after every ten guesses at
+// the second factor.
+func (l *Limiter) ForgivePasswords(ctx context.Context, userID string) {
+	l.publish(context.WithoutCancel(ctx), Event{Step: stepForgive, UserID: userID})
 }
 
 // Check fails if this node knows the allowance to be used up. It asks no other node.
@@ -88,12 +108,12 @@ func (l *Limiter) Check(a Allowance) error {
 
 func (l *Limiter) reserve(ctx context.Context, a Allowance) (uint64, error) {
 	for start := time.Now(); time.Since(start) < maxLaneWait; time.Sleep(rand.N(maxRetryPause)) {
-		event := Event{a, rand.Uint64(), stepReserve}
+		event := Event{Allowance: a, Guess: rand.Uint64(), Step: stepReserve}
 		verdict := l.Apply(event)
 		if verdict == Granted && l.Broadcast != nil {
 			verdict = l.Broadcast(ctx, event)
 			if verdict != Granted {
-				l.publish(ctx, Event{a, event.Guess, stepRelease})
+				l.publish(ctx, Event{Allowance: a, Guess: event.Guess, Step: stepRelease})
 			}
 		}
 
@@ -119,6 +139,10 @@ func (l *Limiter) Apply(event Event) Verdict {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.sweep()
+	if event.Step == stepForgive {
+		l.forgive(event.UserID)
+		return Granted
+	}
 
 	a := event.Allowance
 	l.guesses[a] = slices.DeleteFunc(l.guesses[a], func(g guess) bool { return g.id == event.Guess || g.hasExpired() })
@@ -129,9 +153,18 @@ func (l *Limiter) Apply(event Event) Verdict {
 		}
 		l.guesses[a] = append(l.guesses[a], guess{id: event.Guess, expires: time.Now().Add(reservationLifetime)})
 	case stepFail:
-		l.guesses[a] = append(l.guesses[a], guess{id: event.Guess, wrong: true, expires: time.Now().Add(guessWindow)})
+		wrong := guess{id: event.Guess, wrong: true, password: event.Password, expires: time.Now().Add(guessWindow)}
+		l.guesses[a] = append(l.guesses[a], wrong)
 	}
 	return Granted
+}
+
+func (l *Limiter) forgive(userID string) {
+	for a, list := range l.guesses {
+		if a.belongsTo(userID) {
+			l.guesses[a] = slices.DeleteFunc(list, func(g guess) bool { return g.password })
+		}
+	}
 }
 
 func (g guess) hasExpired() bool { return time.Now().After(g.expires) }

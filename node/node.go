@@ -107,6 +107,7 @@ type Node struct {
 	clock         *upkeep.Clock
 	scheduler     *schedule.Scheduler
 	notices       *notice.Sender
+	accountMails  chan accountMail // nil if the node sends no mail
 	guesses       throttle.Limiter
 	eraser        *erase.Eraser
 	backups       *backup.Backups // nil without a mirror
@@ -436,6 +437,7 @@ func (n *Node) Store() *storage.Store { return n.store }
 func (n *Node) NewAccessStore() *access.Store {
 	store := access.NewStore(n.audit.Watch(n.Catalog()))
 	store.Guesses = &n.guesses
+	store.OnCredentialChange = n.queueCredentialMail
 	store.Passwords = access.PasswordRules{
 		MinCharacters: n.settings.PasswordMinLength, RevokeTokens: n.settings.PasswordResetTokens == "revoke",
 	}

@@ -21,6 +21,9 @@ func (n *Node) openScheduler(context.Context) error {
 	}
 
 	n.notices = notices
+	if notices.SendsMail() {
+		n.accountMails = make(chan accountMail, maxAccountMails)
+	}
 	n.drill.Store(n.restored.mayBeDrill())
 	n.scheduler = schedule.New(schedule.Config{
 		Node:        s.NodeID,

@@ -38,6 +38,8 @@ func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
 type Store struct {
 	Passwords PasswordRules     // must not change once the store is in use
 	Guesses   *throttle.Limiter // of passwords and codes; likewise
+	// OnCredentialChange, if set, is called after an Update has made one; likewise. It must not block.
+	OnCredentialChange func(CredentialChange)
 
 	catalog Catalog
 	cache   *Cache
@@ -96,6 +98,9 @@ func (s *Store) Update(ctx context.Context, fn func(*Edit) error) error {
 	for _, c := range changes {
 		if c.After.PasswordHash != c.Before.PasswordHash {
 			s.Guesses.ForgivePasswords(ctx, c.After.ID)
+		}
+		if s.OnCredentialChange != nil {
+			s.OnCredentialChange(c)
 		}
 	}
 	return nil

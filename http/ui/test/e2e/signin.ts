@@ -26,9 +26,10 @@ async function startMailServer() {
   return loners.at(-1)!;
 }
 
-/** Takes the only mail out of the box, and follows its first link. */
+/** Takes the only mail out of the box, and follows its first link. Those about a changed account stay. */
 async function followMail(p: Person, subject: RegExp) {
-  const unread = () => readdirSync(join(MAILDIR, "new"));
+  const isNews = (name: string) => !/your account was changed/.test(readFileSync(join(MAILDIR, "new", name), "utf8"));
+  const unread = () => readdirSync(join(MAILDIR, "new")).filter(isNews);
   await eventually(`a mail about ${subject}`, async () => unread().length);
   equal(unread().length, 1);
   const file = join(MAILDIR, "new", unread()[0]);

@@ -1,0 +1,87 @@
+package node
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/node/notice"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/loop"
+)
+
+const (
+	maxAccountMails     = 4096 // that wait in memory
+	accountMailAttempts = 5
+	accountMailPause    = 30 * time.Second
+)
+
+// accountMail tells one address that the credentials of an account have changed.
+type accountMail struct {
+	user, address string
+	notice        notice.Notice
+}
+
+// queueCredentialMail is the OnCredentialChange of every access.Store, so no route to a change can bypass it. The
+// change never waits for the mail server.
+func (n *Node) queueCredentialMail(c access.CredentialChange) {
+	if n.accountMails == nil {
+		return
+	}
+	addresses := []string{c.Before.Email}
+	if !strings.EqualFold(c.Before.Email, c.After.Email) {
+		addresses = append(addresses, c.After.Email)
+	}
+
+	for _, address := range addresses {
+		if address == "" || n.notices.Check(address) != nil {
+			continue
+		}
+		select {
+		case n.accountMails <- accountMail{c.After.Name, address, n.credentialNotice(c)}:
+		default:
+			n.log.Warn("too many mails about changed credentials await the mail server", "dropped", c.After.Name)
+		}
+	}
+}
+
+func (n *Node) credentialNotice(c access.CredentialChange) notice.Notice {
+	now := time.Now().UTC()
+	text := fmt.Sprintf("Your account %s at %s was changed on %s:\n\n- %s\n\n"+
+		"If you neither did this nor asked for it, tell an administrator at once.\n",
+		c.After.Name, n.consoleURL(), now.Format("2 January 2006, 15:04 MST"), strings.Join(c.Facts(), "\n- "))
+	return notice.Notice{ID: rand.Text(), Time: now, Subject: "Assay: your account was changed", Text: text}
+}
+
+// sendAccountMails sends the queued mails until ctx is done.
+func (n *Node) sendAccountMails(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case m := <-n.accountMails:
+			err := n.sendAccountMail(ctx, m)
+			n.audit.Record(ctx, audit.Entry{Action: "notice", Object: "user " + m.user, Detail: "account changed"}, err)
+			if err != nil {
+				n.log.Warn("could not mail a change of credentials", "user", m.user, "error", err)
+			}
+		}
+	}
+}
+
+// sendAccountMail retries only while the mail server is unreachable. One refused address must not hold up the others,
+// and more failed logins would lock the account at the mail server.
+func (n *Node) sendAccountMail(ctx context.Context, m accountMail) error {
+	for attempt := 1; ; attempt++ {
+		err := n.notices.Send(ctx, m.address, m.notice)
+		refusal, isRefusal := errors.AsType[*notice.MailError](err)
+		isUnreachable := isRefusal && refusal.Stage == notice.Connection
+		if !isUnreachable || attempt == accountMailAttempts || !loop.Sleep(ctx, accountMailPause) {
+			return err
+		}
+	}
+}

@@ -48,7 +48,7 @@ func (o opened) checkVersion(version uint64) error {
 	return nil
 }
 
-// Put applies for a study, or changes one. What only narrows an approved study holds at once.
+// Put applies for a study, or changes one. What it takes from an approved study goes at once.
 func (s Studies) Put(ctx context.Context, name string, spec Spec, options PutOptions) (created bool, _ error) {
 	if spec.capability() == catalog.CapBase && !s.Access.Catalog().Snapshot().Has(catalog.CapCohortConditions) {
 		spec.Title = "" // an ordinary application must not raise the format level, so it goes by its name
@@ -149,10 +149,11 @@ func (c *change) revise(spec *Spec) error {
 		next.Authors = distinct(append(next.Authors, c.Applied.Authors...))
 	}
 	c.Applied = next
-	if c.Approved != nil {
-		c.dismissOthers(next)
+	if c.Approved == nil {
+		return nil
 	}
-	return nil
+	c.dismissOthers(next)
+	return c.strikeOthers(spec)
 }
 
 // dismissOthers ends the membership of those whom an application leaves out. That must not wait for its approval.

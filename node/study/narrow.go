@@ -22,7 +22,8 @@ func (c *change) narrow() error {
 		t, ok := c.Snap.TableByID(table)
 		return ok && slices.ContainsFunc(c.Approved.Tables, func(asked Table) bool {
 			at := t.ColumnByID(column)
-			return asked.Name == t.Name && (at < 0 || slices.Contains(asked.Columns, t.Columns[at].Name))
+			isRead := asked.Name == t.Name && len(asked.Columns) > 0 // see Spec.within
+			return isRead && (at < 0 || slices.Contains(asked.Columns, t.Columns[at].Name))
 		})
 	})
 }

@@ -91,7 +91,7 @@ func (r run) sayState(v study.View) error {
 		study.Approved: "is approved until " + v.End + "; its database and role are " + v.Database,
 	}[v.State]
 	if v.InForce != nil {
-		state += "; what was approved before stays in force"
+		state += "; what was approved before stays in force, unless this version leaves it out"
 	}
 	if len(v.Closed) > 0 {
 		fmt.Fprintf(r.Err, "closed, because the study was narrowed after they were made: %s\n", plain(v.Closed...))

@@ -32,6 +32,11 @@ func (s *execution) changeAccess(n sqlparse.AccessChange) (*Result, error) {
 	}
 
 	s.warn(change.Warnings)
+	if change.Rights.Can(access.Administer) == nil {
+		for _, d := range s.policyAfter(after).NewConfinementDoubts(change.Rights.Policy()) {
+			s.addWarning(WarningOf(d.Warning()))
+		}
+	}
 	if grant, ok := n.(*sqlparse.Grant); ok && !grant.Revoke {
 		s.warnings = append(s.warnings, s.exposureAdded(after, grant.Grantees)...)
 	}
@@ -54,6 +59,14 @@ func (s *execution) applyEdit(edit func(*access.Edit) error) (*catalog.Snapshot,
 		return nil, err
 	}
 	return s.catalog.Snapshot().After(&catalog.WriteRecords{Put: cmd.Put})
+}
+
+// policyAfter returns the policy of applyEdit's result. That of a dry run must not enter the engine's cache.
+func (s *execution) policyAfter(after *catalog.Snapshot) *access.Policy {
+	if s.req.DryRun {
+		return new(access.Cache).Policy(after)
+	}
+	return s.policies.Policy(after)
 }
 
 // questionSources warns of users with a hospital code that the list lacks.

@@ -52,7 +52,16 @@ func (h accountHandlers) routes() []route {
 func (h accountHandlers) policy() *access.Policy { return h.auth.Store().Policy() }
 
 func (h accountHandlers) edit(r *http.Request, change func(*access.Edit) error) error {
-	return h.auth.Store().If(conditionOf(r)).Update(r.Context(), change)
+	before := h.policy()
+	if err := h.auth.Store().If(conditionOf(r)).Update(r.Context(), change); err != nil {
+		return err
+	}
+	if callerOf(r).Can(access.Administer) == nil {
+		for _, d := range h.policy().NewConfinementDoubts(before) {
+			stateOf(r).warnings.Add(d.Warning())
+		}
+	}
+	return nil
 }
 
 // apply makes a change as its SQL statement would, and sends that statement's warnings as headers.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/planner/exposure"
 	"github.com/assaydb/assay/raft/access"
@@ -20,6 +21,8 @@ type Review struct {
 	Tables  []Exposed    `json:"tables"`
 	Cohort  *CohortCount `json:"cohort,omitempty"`
 	Kept    []Kept       `json:"kept,omitempty"`
+
+	Warnings []planner.Warning `json:"warnings,omitempty"` // about its members
 }
 
 // Public implements pieces.Confidential. Exact counts of a few patients must not stay in the catalog's log.
@@ -114,7 +117,24 @@ func (s Studies) Review(ctx context.Context, name string) (*Review, error) {
 			review.Kept = append(review.Kept, Kept{t.Name, columnList(t)})
 		}
 	}
+	review.Warnings = p.confinementWarnings(survey.Policy)
 	return review, nil
+}
+
+// confinementWarnings returns the doubts about the study's networks, and those that its approval would raise about
+// another study. The judge may not know that one, so it has no name here.
+func (p *proposal) confinementWarnings(after *access.Policy) (warnings []planner.Warning) {
+	raised := after.NewConfinementDoubts(p.Rights.Policy())
+	for _, d := range after.ConfinementDoubts() {
+		if d.Study != p.database() {
+			if !slices.Contains(raised, d) {
+				continue
+			}
+			d.Study = "a second study"
+		}
+		warnings = append(warnings, planner.WarningOf(d.Warning()))
+	}
+	return warnings
 }
 
 // countExposed returns the counts of each table, and sets those of the review's cohort.

@@ -137,6 +137,7 @@ func (r run) review() error {
 		fmt.Fprintln(r.Err, "ethics approval:", plain(v.EthicsApproval))
 	}
 	r.warnOf(cmp.Or(review.Cohort, &study.CohortCount{}).Warnings)
+	r.warnOf(review.Warnings)
 	for _, t := range review.Kept {
 		fmt.Fprintf(r.Err, "%s, which it has already: %s\n", plain(t.Table), plain(t.Columns))
 	}

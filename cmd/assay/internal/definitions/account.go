@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/raft/access"
 )
 
 // holdings are the lists in the document of a user or role. Each entry is an object of its own, because it can depend
@@ -155,7 +156,18 @@ func keepEmails(declared, live set) {
 	}
 }
 
-func (u *user) check(_ context.Context, c *cluster, _ definition) error {
+// isEnabled reports whether the user can sign in now.
+func (u *user) isEnabled() bool {
+	end, _ := access.ParseEnd(u.ValidUntil) // the rehearsal has checked it
+	return (&access.User{Disabled: u.Disabled, ValidUntil: end}).EnabledAt(time.Now())
+}
+
+func (u *user) check(_ context.Context, c *cluster, old definition) error {
+	if was, exists := old.(*user); exists && !was.isEnabled() && u.isEnabled() {
+		c.warnf("user %s is disabled or has expired in the cluster, and the files enable the account again, with "+
+			"its earlier password and tokens; if that person has left, correct the files", u.Name)
+	}
+
 	switch {
 	case c.me.Method == "open":
 		return errors.New("the cluster has no users yet, and files hold no passwords; " +

@@ -478,3 +478,18 @@ func TestOptOutUnderTheOldNumberFollowsAMerge(t *testing.T) {
 		}
 	})
 }
+
+func TestOptOutUnderTheOldNumberMatches(t *testing.T) {
+	forEachKey(t, func(s site, _ string) {
+		s.sql("UPDATE labs SET patient = 'P8' WHERE patient = 'P1'", "UPDATE labs SET patient = 'P9' WHERE patient = 'P8'",
+			"UPDATE labs SET patient = 'P7' WHERE patient = 'P3'")
+		got := s.sql("INSERT INTO opt_outs VALUES ('H1', 'P1')").warnings
+		if !strings.Contains(got, "opt-out-carried") || strings.Contains(got, "nobody") {
+			s.Errorf("the INSERT warns %q", got)
+		}
+		r := s.deliver("opt_outs", "", "2025-02", "source,patient\nH1,P3\nH2,P3\n")
+		if n := r.List.Unmatched; n == nil || *n != 1 {
+			s.Errorf("the load warns %q, although only the entry of H2 matches nobody", r.Warnings)
+		}
+	})
+}

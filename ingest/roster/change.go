@@ -42,6 +42,7 @@ type Change struct {
 	// DropsCarried is set by Compare if a removed entry had been carried over from another number of its patient.
 	DropsCarried bool
 
+	lists   Lists
 	list    *schema.Table
 	sender  string
 	twins   *sources.Twins
@@ -58,7 +59,7 @@ func (l Lists) NewChange(list *schema.Table, sender string) *Change {
 	if !isList || use.Identifier == 0 {
 		return nil
 	}
-	return &Change{ListUse: use, list: list, sender: sender, twins: l.Twins(), entries: map[entry]bool{}}
+	return &Change{ListUse: use, lists: l, list: list, sender: sender, twins: l.Twins(), entries: map[entry]bool{}}
 }
 
 // Add takes a batch with the list's columns.
@@ -152,7 +153,41 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 			return nil
 		}
 	}
+	if c.list.OptOutList && rights.Holds(access.Select, c.list) { // others are not told of a patient's other numbers
+		if err := c.strikeOffMerged(ctx, s.missing); err != nil {
+			return nil
+		}
+	}
 	return new(int64(len(s.missing)))
+}
+
+// strikeOffMerged removes the entries whose rows have moved to another number, to which the opt-out is carried over.
+// A search gives only the other numbers, but the search from those leads back to the entry.
+func (c *Change) strikeOffMerged(ctx context.Context, missing map[entry]bool) error {
+	merged := map[entry]bool{}
+	for next := slices.Collect(maps.Keys(missing)); len(next) > 0; {
+		found, err := c.lists.mergedWith(ctx, next)
+		if err != nil {
+			return err
+		}
+		next = nil
+		for _, p := range found {
+			if e := (entry{p.Source, p.Identifier}); !merged[e] {
+				merged[e] = true
+				next = append(next, e)
+			}
+		}
+	}
+
+	// An empty source stands for every hospital, in an entry and in a table whose sources share their numbers.
+	inAnySource := map[string]bool{}
+	for e := range merged {
+		inAnySource[e.identifier] = true
+	}
+	maps.DeleteFunc(missing, func(e entry, _ bool) bool {
+		return merged[e] || merged[entry{"", e.identifier}] || e.source == "" && inAnySource[e.identifier]
+	})
+	return nil
 }
 
 func (c *Change) isSendersOwn(p access.Part, target protection.Target) bool {

@@ -26,7 +26,7 @@ func (l Lists) Review(ctx context.Context, rights *access.Rights, p *access.RowP
 		if use.Identifier == 0 || !rights.ForUpkeep().Table(list).Whole() {
 			continue
 		}
-		c := &Change{ListUse: use, list: list, twins: l.Twins(), entries: map[entry]bool{}}
+		c := &Change{ListUse: use, lists: l, list: list, twins: l.Twins(), entries: map[entry]bool{}}
 		err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) { c.entries[e] = true })
 		if err != nil { // a restriction must not wait for a damaged list, under which queries fail anyway
 			warnings = append(warnings, fmt.Sprintf("the entries of %s could not be checked: %v", list.Name, err))

@@ -239,3 +239,15 @@ func TestNothingWiderEntersAStudy(t *testing.T) {
 	s.expectExposed("dana", "study_a.t", "study_a,pseudonym")
 	s.expectExposed("dana", "labs", "study_a,pseudonym | study_b,pseudonym")
 }
+
+func TestRefusedOwnerIsToldWhy(t *testing.T) {
+	s, _ := openQuietSite(t, nil).withTwoStudies()
+	s.must(s.as("mo").putEndpoint("counts", "SELECT COUNT(*) FROM labs"))
+	s.sql("ALTER USER dana ACCOUNT LOCK")
+	for user, want := range map[string]string{"ana": "must be a member of its study", "dana": "neither locked"} {
+		_, err := s.try(planner.Request{SQL: "ALTER ENDPOINT counts OWNER TO " + user})
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "OWNER TO") {
+			t.Errorf("%s: %v", user, err)
+		}
+	}
+}

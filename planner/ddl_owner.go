@@ -226,7 +226,7 @@ func (s *execution) checkNewQueryOwner(t schema.Table, def summary.Definition, c
 // checkNewOwner refuses an owner who lacks the rights to run an object. One that fails with all rights too may change
 // hands, because it cannot be mended while its owner is gone.
 func (s *execution) checkNewOwner(o saved.Object, try func(saved.Object) error) error {
-	if err := o.CheckOwner(s.guard.Rights().Policy()); err != nil {
+	if err := o.CheckNewOwner(s.guard.Rights().Policy()); err != nil {
 		return err
 	}
 	err := try(o)

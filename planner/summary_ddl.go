@@ -88,7 +88,7 @@ func (s *execution) checkRefresher(t *schema.Table) error {
 	if e := errs.As(err); e != nil {
 		err = e.WithHint("a materialized view is refreshed in its owner's name; choose a user who manages it")
 	}
-	return cmp.Or(o.CheckOwner(policy), err)
+	return cmp.Or(o.CheckNewOwner(policy), err)
 }
 
 func (d *ddlHandler) refreshSummary(n *sqlparse.RefreshView) (*Result, error) {

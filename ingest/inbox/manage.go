@@ -110,6 +110,11 @@ func (b *Inboxes) openForPut(ctx context.Context, name string, c Change) (e entr
 	if e.Owner, err = saved.NextOwner(caller.Rights, present, c.Owner); err != nil || e.Owner.UserID == "" {
 		return e, err
 	}
+	if c.Owner != "" {
+		if err := e.Object().CheckNewOwner(b.cfg.Access.Policy()); err != nil {
+			return e, err
+		}
+	}
 	if author := permit.OwnerOf(ctx); isOwner && author.UserID == e.Owner.UserID {
 		e.Body.Credential = author
 		return e, nil

@@ -77,6 +77,11 @@ func (s definitionStore) tryAsOwner(ctx context.Context, name, owner string, che
 	if err != nil {
 		return "", err
 	}
+	if owner != "" {
+		if err := h.Object().CheckNewOwner(s.access.Policy()); err != nil {
+			return "", err
+		}
+	}
 	return h.Object().TryAsOwner(ctx, s.access.Rights(ctx), h.Version > 0, check)
 }
 

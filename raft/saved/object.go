@@ -144,6 +144,10 @@ func quoteIfNeeded(name string) string {
 
 // Remedy says how an object that its owner cannot run any more gets another.
 func (o Object) Remedy() string {
+	if o.Owner.Study.IsStudy() {
+		return fmt.Sprintf("an administrator can give it to a member of study %q: %s", o.Owner.Study.Name(),
+			o.AlterOwner("name"))
+	}
 	return "an administrator can give it to a user with the rights that it should have: " + o.AlterOwner("name")
 }
 
@@ -177,4 +181,20 @@ func (o Object) CheckOwner(policy *access.Policy) error {
 		fate = "is locked or has expired"
 	}
 	return errs.New(errs.Denied, "owner-gone", "the owner of %s %s; %s", o, fate, o.Remedy())
+}
+
+// CheckNewOwner is CheckOwner for an owner whom the caller has just named. Its remedy would be that very step.
+func (o Object) CheckNewOwner(policy *access.Policy) error {
+	err := o.CheckOwner(policy)
+	u, exists := policy.UserByID(o.Owner.UserID)
+	if err == nil || !exists || policy.HasEnded(o.Owner.Study) {
+		return err
+	}
+
+	needed, remedy := "be neither locked nor expired", "enable that account"
+	if policy.For(u.Principal()).Active() {
+		needed, remedy = fmt.Sprintf("be a member of its study %q", o.Owner.Study.Name()), "add that user to the study"
+	}
+	return errs.New(errs.Denied, "owner-gone", "%q cannot own %s, whose owner must %s", u.Name, o, needed).
+		WithHint("name another owner, or %s first", remedy)
 }

@@ -43,7 +43,7 @@ var (
 )
 
 // statementShape returns the statement without anything that could be a value. Operators read it, so it is stricter
-// than the audit log: an alias such as patient_4711 goes too.
+// than the audit log, and keeps only the safe names.
 func (s *execution) statementShape(isBound bool) string {
 	switch {
 	case s.req.Caller != nil:
@@ -53,27 +53,31 @@ func (s *execution) statementShape(isBound bool) string {
 	}
 	text := sqlparse.Redact(s.req.SQL)
 	return sqlparse.Shape(text, s.options, func(name string) bool {
-		isColumn := func(read store.TableRead) bool { return read.Table.Column(name) >= 0 }
-		isTable := func(table string) bool {
-			database, local, _ := strings.Cut(table, ".")
-			return strings.EqualFold(database, name) || strings.EqualFold(local, name)
-		}
-		isSystemColumn := func(table string) bool {
-			isNamed := func(f batch.Field) bool { return strings.EqualFold(f.Name, name) }
-			return slices.ContainsFunc(system.Columns(strings.TrimPrefix(table, system.Database+".")), isNamed)
-		}
-		switch {
-		case !isBound: // a name may be a value that lacks its quotes
-			return false
-		case slices.ContainsFunc(s.footprint.reads, isColumn), slices.ContainsFunc(s.footprint.Tables, isTable):
-			return true
-		case name == "_source", name == "_period", name == "_delivery":
-			return true
-		case slices.ContainsFunc(s.footprint.Tables, isSystemColumn):
-			return true
-		}
-		return shortAlias.MatchString(name) || functionName.MatchString(name) && strings.Contains(text, name+"(")
+		return isBound && s.isSafeName(name, text) // until it is bound, a name may be a value that lacks its quotes
 	})
+}
+
+// isSafeName reports whether a name in the text of a bound statement cannot be a patient's number. It names what the
+// statement reads or calls, or has at most two letters.
+func (s *execution) isSafeName(name, text string) bool {
+	isColumn := func(read store.TableRead) bool { return read.Table.Column(name) >= 0 }
+	isTable := func(table string) bool {
+		database, local, _ := strings.Cut(table, ".")
+		return strings.EqualFold(database, name) || strings.EqualFold(local, name)
+	}
+	isSystemColumn := func(table string) bool {
+		isNamed := func(f batch.Field) bool { return strings.EqualFold(f.Name, name) }
+		return slices.ContainsFunc(system.Columns(strings.TrimPrefix(table, system.Database+".")), isNamed)
+	}
+	switch {
+	case slices.ContainsFunc(s.footprint.reads, isColumn), slices.ContainsFunc(s.footprint.Tables, isTable):
+		return true
+	case name == "_source", name == "_period", name == "_delivery":
+		return true
+	case slices.ContainsFunc(s.footprint.Tables, isSystemColumn):
+		return true
+	}
+	return shortAlias.MatchString(name) || functionName.MatchString(name) && strings.Contains(text, name+"(")
 }
 
 // Activity searches the running and the ended queries of all nodes, as far as some rights show them.

@@ -132,7 +132,8 @@ func (t *trail) text(bound bool) string {
 
 	return sqlparse.Shape(text, s.options, func(name string) bool {
 		_, isTable := s.snap.Table(name)
-		return bound || isTable
+		isLabel := s.needs.IsAlias(name) && !s.isSafeName(name, text) // as in SUM(patient = 'P1042') AS P1042
+		return isTable || bound && !isLabel
 	})
 }
 

@@ -120,3 +120,20 @@ func TestAuditOutageWithholdsData(t *testing.T) {
 	c.as("operator").expect("POST /v1/sql SELECT * FROM assay.nodes", 200, "")
 	c.administer("DELETE /v1/users/h2")
 }
+
+func TestAuditDropsAliases(t *testing.T) {
+	c, _ := newAudited(t, false)
+	for _, sql := range []string{
+		"SELECT SUM(patient = 'P1042') AS P1042, MAX(crp) AS crp FROM labs l ORDER BY p1042",
+		"WITH P1042 (P1043) AS (SELECT crp FROM labs) SELECT P1043 P1044 FROM P1042 P1045",
+		"SELECT SUM(P1042) OVER P1043 FROM (SELECT crp FROM labs) P1044 (P1042) WINDOW P1043 AS ()",
+		"CREATE VIEW last AS SELECT crp FROM labs AS P1042",
+	} {
+		c.as("steward").expect("POST /v1/sql "+sql, 200, "")
+	}
+	c.awaitEntry("detail = 'SELECT SUM(patient = ?) AS ?, MAX(crp) AS crp FROM labs l ORDER BY ?'")
+	c.awaitEntry("detail = 'CREATE VIEW last AS SELECT crp FROM labs AS ?'")
+	if a := c.try("auditor", "POST /v1/sql SELECT detail FROM assay.audit"); strings.Contains(a.body, "P104") {
+		t.Errorf("the log has an alias: %s", a.body)
+	}
+}

@@ -57,6 +57,8 @@ func (c *queryConverter) aliasedTable(n *vt.AliasedTableExpr) TableExpr {
 			d.Alias = ""
 		}
 		d.Columns = c.loc.visitAll(n.Columns)
+		c.loc.addAliases(d.Alias)
+		c.loc.addAliases(d.Columns...)
 		return functionMarker(d)
 	}
 	c.loc.unsupportedAt(Pos{}, nodeName(n.Expr), "")

@@ -57,6 +57,8 @@ func (c *queryConverter) withClause(n *vt.With) []CTE {
 	for _, e := range n.CTEs {
 		cte := CTE{Pos: c.loc.visit(e.ID.String()), Name: e.ID.String(), Recursive: n.Recursive}
 		cte.Columns = c.loc.visitAll(e.Columns)
+		c.loc.addAliases(cte.Name)
+		c.loc.addAliases(cte.Columns...)
 		cte.Query = c.query(e.Subquery)
 		out = append(out, cte)
 	}
@@ -104,6 +106,7 @@ func (c *queryConverter) selectQuery(n *vt.Select) *Select {
 				continue
 			}
 			w.Pos = p
+			c.loc.addAliases(d.Name.String())
 			q.Windows = append(q.Windows, NamedWindow{d.Name.String(), *w})
 		}
 	}

@@ -50,6 +50,7 @@ func (c *queryConverter) jsonColumns(list []*vt.JtColumnDefinition) (out []JSONC
 			column.Path = c.exprs.expr(d.JtNestedPath.Path)
 			column.Nested = c.jsonColumns(d.JtNestedPath.Columns)
 		}
+		c.loc.addAliases(column.Name)
 		out = append(out, column)
 	}
 	return out

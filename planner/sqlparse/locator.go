@@ -88,11 +88,14 @@ func (l *locator) visitAll(list vt.Columns) []string {
 	return out
 }
 
+func (l *locator) addAliases(names ...string) { l.src.Aliases = append(l.src.Aliases, names...) }
+
 // visitAlias visits an alias, which may have been written as a string.
 func (l *locator) visitAlias(s string) string {
 	if s == "" {
 		return ""
 	}
+	l.addAliases(s)
 	if !l.visit(s).Known() {
 		l.nextToken("'" + s)
 	}

@@ -12,9 +12,11 @@ import (
 
 // Needs lists the inputs that a statement requires and the warnings from parsing it.
 type Needs struct {
-	Params    int       // number of ? placeholders
-	Named     []Param   // each use of a :NAME
-	Variables []string  // user variables, in lower case and source order
+	Params    int      // number of ? placeholders
+	Named     []Param  // each use of a :NAME
+	Variables []string // user variables, in lower case and source order
+	// Aliases are the names that a query gives to its columns, tables and windows.
+	Aliases   []string
 	Warnings  []Warning // to be returned with the result
 	Overrides []Override
 	NoCache   bool // SQL_NO_CACHE
@@ -35,6 +37,11 @@ func needsOf(s *lex.Source) Needs {
 		}
 	}
 	return n
+}
+
+// IsAlias reports whether a name is among the Aliases.
+func (n Needs) IsAlias(name string) bool {
+	return slices.ContainsFunc(n.Aliases, func(alias string) bool { return strings.EqualFold(alias, name) })
 }
 
 // InDashComment reports whether err points into text that Options.DashComments would treat as a comment.

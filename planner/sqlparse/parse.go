@@ -45,6 +45,7 @@ func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 		return ParseNeeds(text, options)
 	}
 	needs.Warnings, needs.dashes = s.Warnings, s.Dashes
+	needs.Aliases = s.Aliases
 	return stmt, needs, RedactError(err, text)
 }
 

@@ -159,6 +159,7 @@ func (p *functionParser) body(n *CreateFunction) {
 
 	const verb = "SELECT"
 	stmt, needs, err := ParseNeeds(verb+strings.Repeat(" ", start.Offset-len(verb))+s.Text[start.Offset:], s.Options)
+	s.Aliases = needs.Aliases
 	if e := errs.As(err); e != nil && e.SQL != nil {
 		e.SQL = lex.Locate(s.Text, Pos{Offset: e.SQL.Offset, Length: e.SQL.Length})
 	}

@@ -63,6 +63,7 @@ func parseAs[T Statement](r *wordReader, verb string, mark func(T)) (Statement, 
 // parseEdited parses a text in which the tokens that remain of s have their offsets.
 func parseEdited[T Statement](s *lex.Source, text string, mark func(T)) (Statement, error) {
 	stmt, needs, err := ParseNeeds(text, s.Options)
+	s.Aliases = needs.Aliases
 	if e := errs.As(err); e != nil && e.SQL != nil {
 		e.SQL = lex.Locate(s.Text, Pos{Offset: e.SQL.Offset, Length: e.SQL.Length})
 	}

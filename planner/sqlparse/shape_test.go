@@ -20,3 +20,18 @@ func TestShapeHasNoLiterals(t *testing.T) {
 		}
 	}
 }
+
+func TestStoredStatementHasNoAliasWithADigit(t *testing.T) {
+	got := sqlparse.WithoutLiterals("INSERT INTO t (hba1c, total) SELECT hba1c, SUM(p = 'P1') AS P1, 2 AS total FROM u")
+	if want := "INSERT INTO t (hba1c, total) SELECT hba1c, SUM(p = ?) AS ?, ? AS total FROM u"; got != want {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestAliasesOutlastASecondParse(t *testing.T) {
+	for _, start := range []string{"CREATE MATERIALIZED VIEW m AS", "SET STATEMENT max_statement_time = 1 FOR"} {
+		if _, needs, err := sqlparse.ParseNeeds(start+" SELECT 1 AS P1", sqlparse.Options{}); !needs.IsAlias("p1") {
+			t.Errorf("%s: %q, %v", start, needs.Aliases, err)
+		}
+	}
+}

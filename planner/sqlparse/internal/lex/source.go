@@ -23,6 +23,7 @@ type Source struct {
 
 	Dashes     []Pos // from each --x to the end of its line
 	Warnings   []Warning
+	Aliases    []string        // see sqlparse.Needs
 	Truncating bool            // it has words of an engine in which a division of integers drops the remainder
 	qualifiers map[string]bool // names that precede a dot; built lazily
 }

@@ -25,6 +25,7 @@ interface Exposure {
   }[];
   kept?: { table: string; columns: string }[];
   cohort?: CohortCount;
+  warnings?: CohortCount["warnings"];
 }
 
 async function readReview(study: string, abort: AbortSignal, report: (job?: StudyJob) => void) {
@@ -76,7 +77,10 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
     <Card title={text.exposes} actions={actions}>
       {jobs.progress}
       {counting && <JobProgress job={counting} />}
-      <ResearchWarnings tables={study.tables.map(({ table }) => table)} warnings={review.data?.cohort?.warnings} />
+      <ResearchWarnings
+        tables={study.tables.map(({ table }) => table)}
+        warnings={[...(review.data?.cohort?.warnings ?? []), ...(review.data?.warnings ?? [])]}
+      />
       <Await value={review}>
         {({ tables }) =>
           tables.map(({ table, columns, hospitals, at_most, total, tests, key }) => (

@@ -106,17 +106,17 @@ func TestStrictSignIn(t *testing.T) {
 		r.passwordAlone(remote, "")
 
 		strict := access.SignInRules{Strict: true}
-		wantCode(t, r.SetSignInRules(r.as(id), strict, true), "access-denied")
-		wantCode(t, r.SetSignInRules(root, strict, false), "passwords-in-use")
-		must(t, r.SetSignInRules(root, strict, true))
+		wantCode(t, r.SetSignInRules(r.as(id), strict, true, nil), "access-denied")
+		wantCode(t, r.SetSignInRules(root, strict, false, nil), "passwords-in-use")
+		must(t, r.SetSignInRules(root, strict, true, nil))
 		r.passwordAlone(remote, "token-required")
 		r.signIn(api.Login{}, remote, api.CodeEnrollmentRequired)
 		r.verify(session, remote, "")
 		r.verify(token, remote, "")
 
-		must(t, r.SetSignInRules(root, access.SignInRules{}, false))
+		must(t, r.SetSignInRules(root, access.SignInRules{}, false, nil))
 		r.setPassword("password")
-		must(t, r.SetSignInRules(root, strict, true))
+		must(t, r.SetSignInRules(root, strict, true, nil))
 		req := api.Login{Password: "password", NewFactor: r.newFactor()}
 		r.signIn(req, remote, api.CodeNewPasswordRequired)
 		req.NewPassword = "Password1"
@@ -160,6 +160,39 @@ func TestStrangersCannotKeepAUserOut(t *testing.T) {
 		}
 		r.signIn(api.Login{Code: recovery[0]}, remote, "too-many-attempts")
 		r.signIn(api.Login{Code: recovery[0]}, remote.WithBrowser("hers"), "")
+	})
+}
+
+func TestNewPasswordEndsTheWait(t *testing.T) {
+	withAda(t, func(t *testing.T, r rig) {
+		browser := remote.WithBrowser("hers")
+		id, recovery := r.signIn(api.Login{NewFactor: r.newFactor()}, browser, "")
+		exhaust := func(req api.Login, code string) {
+			t.Helper()
+			for range 10 {
+				r.signIn(req, browser, code)
+			}
+			r.signIn(req, browser, "too-many-attempts")
+		}
+		reset := func() {
+			t.Helper()
+			link, err := r.StartReset(t.Context(), id.UserID)
+			must(t, err)
+			_, err = r.AcceptInvitation(t.Context(), link.Code, goodPassword, browser)
+			must(t, err)
+		}
+
+		exhaust(api.Login{Password: "forgotten"}, "bad-credentials")
+		reset()
+		r.signIn(api.Login{Code: recovery[0]}, browser, "")
+
+		exhaust(api.Login{Password: "forgotten"}, "bad-credentials")
+		r.setPassword(goodPassword) // by an administrator
+		r.signIn(api.Login{Code: recovery[1]}, browser, "")
+
+		exhaust(api.Login{Code: "1"}, "wrong-code")
+		reset()
+		r.signIn(api.Login{Code: recovery[2]}, browser, "too-many-attempts")
 	})
 }
 

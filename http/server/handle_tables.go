@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/keys"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -170,8 +171,11 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
 	def.Complete = func(t *schema.Table) error { return h.protect(w, r, t) }
-	ctx := tables.ApprovingReused(r.Context(), body.Key != nil && body.Key.ApproveReused)
-	created, err := tables.Put(ctx, h.catalog, name, def)
+	var to catalog.Writer = h.catalog
+	if body.Key != nil && body.Key.ApproveReused {
+		to = h.loader.Committer().With(txn.Choices{ApproveReused: true})
+	}
+	created, err := tables.Put(r.Context(), conditionOf(r).On(to), name, def)
 	if err != nil {
 		return err
 	}
@@ -191,8 +195,8 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 
 // firstOwner returns the ID of the user whose a new private table is.
 func (h tableHandlers) firstOwner(r *http.Request, private bool) (string, error) {
-	owner, err := saved.NextOwner(r.Context(), callerOf(r).Rights, nil)
-	if err != nil || saved.NamedOwner(r.Context()) == "" {
+	owner, err := saved.NextOwner(callerOf(r).Rights, nil, namedOwner(r))
+	if err != nil || namedOwner(r) == "" {
 		return owner.UserID, err
 	}
 	if t, exists := h.catalog.Snapshot().Table(r.PathValue("t")); !private || exists && t.Owner != owner.UserID {
@@ -211,7 +215,7 @@ func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	return writeDone(w, tables.Drop(r.Context(), h.catalog, r.PathValue("t")))
+	return writeDone(w, tables.Drop(r.Context(), conditionOf(r).On(h.catalog), r.PathValue("t")))
 }
 
 // protect gives a new table what comes with its name, and provides what a protected one needs.

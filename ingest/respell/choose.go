@@ -70,7 +70,7 @@ func (l *Load) Choose(ctx context.Context) (*Choice, error) {
 
 	if k.versions || c.hasSeveral {
 		c.Warnings = append(c.Warnings, "some of this source's patients are stored with a version or under several "+
-			"references, and an opt-out or an erasure may miss their rows; "+roster.MergeAdvice)
+			"references, so queries count them twice; have a steward merge them, as in /docs/upgrading#finish-the-upgrade")
 	}
 	return &c.Choice, nil
 }

@@ -42,9 +42,8 @@ type Change struct {
 	InHeader, Swapped bool
 	// DropsCarried is set by Compare if a removed entry had been carried over from another number of its patient.
 	DropsCarried bool
-	// Partial is set by Unmatched. It counts the opt-outs whose patient is also stored under another FHIR reference.
-	Partial int
 
+	lists   Lists
 	list    *schema.Table
 	sender  string
 	twins   *sources.Twins
@@ -61,7 +60,7 @@ func (l Lists) NewChange(list *schema.Table, sender string) *Change {
 	if !isList || use.Identifier == 0 {
 		return nil
 	}
-	return &Change{ListUse: use, list: list, sender: sender, twins: l.Twins(), entries: map[entry]bool{}}
+	return &Change{ListUse: use, lists: l, list: list, sender: sender, twins: l.Twins(), entries: map[entry]bool{}}
 }
 
 // IdentifierOf reports whether a table is a list of people, however long, and names the column of its entries if that
@@ -145,7 +144,6 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 	s := &search{read: read, snap: snap, missing: maps.Clone(c.entries), budget: maxSearchedRows}
 	if s.ofPlatform = c.list.OptOutList; s.ofPlatform {
 		s.servers, _ = fhir.ServersIn(snap) // as OptOuts reads them
-		s.references, s.partial = referencesIn(c.entries), map[entry]bool{}
 	}
 	s.twins = new(sources.Twins)
 	if c.Hides { // an entry admits nobody under another code
@@ -168,8 +166,42 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 			return nil
 		}
 	}
-	c.Partial = len(s.partial)
+	if c.list.OptOutList && rights.Holds(access.Select, c.list) { // others are not told of a patient's other numbers
+		if err := c.strikeOffMerged(ctx, s.missing); err != nil {
+			return nil
+		}
+	}
 	return new(int64(len(s.missing)))
+}
+
+// strikeOffMerged removes the entries whose rows have moved to another number, to which the opt-out is carried over.
+// A search gives only the other numbers, but the search from those leads back to the entry.
+func (c *Change) strikeOffMerged(ctx context.Context, missing map[entry]bool) error {
+	var numbers []renumber.Patient
+	for e := range missing {
+		numbers = append(numbers, renumber.Patient{Source: e.source, Identifier: e.identifier})
+	}
+	merges, err := c.lists.FindMerges(ctx, numbers, (*schema.Table).IsProtectedOriginal)
+	if err != nil {
+		return err
+	}
+	merged := map[entry]bool{}
+	for p := range merges.found {
+		merged[entry{p.Source, p.Identifier}] = true
+	}
+	for p := range merges.links { // an erasure under that number has spared others
+		merged[entry{p.Source, p.Identifier}] = true
+	}
+
+	// An empty source stands for every hospital, in an entry and in a table whose sources share their numbers.
+	inAnySource := map[string]bool{}
+	for e := range merged {
+		inAnySource[e.identifier] = true
+	}
+	maps.DeleteFunc(missing, func(e entry, _ bool) bool {
+		return merged[e] || merged[entry{"", e.identifier}] || e.source == "" && inAnySource[e.identifier]
+	})
+	return nil
 }
 
 func (c *Change) isSendersOwn(p access.Part, target protection.Target) bool {

@@ -45,26 +45,3 @@ func isReference(e entry) bool {
 	_, ok := fhir.Parse(e.identifier)
 	return ok
 }
-
-// referencesIn returns the entries that are FHIR references, by their patient.
-func referencesIn(entries map[entry]bool) map[string][]entry {
-	references := map[string][]entry{}
-	for e := range entries {
-		if r, ok := fhir.Parse(e.identifier); ok {
-			references[r.Patient] = append(references[r.Patient], e)
-		}
-	}
-	return references
-}
-
-// MergeAdvice says what to do about patients who are stored under several FHIR references.
-const MergeAdvice = "have a steward merge them, as in /docs/upgrading#finish-the-upgrade"
-
-// PartialWarning describes Partial, or returns "".
-func (c *Change) PartialWarning() string {
-	if c.Partial == 0 {
-		return ""
-	}
-	return fmt.Sprintf("for %d of the entries, rows stay visible under another spelling of the FHIR reference; %s",
-		c.Partial, MergeAdvice)
-}

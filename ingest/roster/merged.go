@@ -42,6 +42,8 @@ type Merges struct {
 	// same ties a number to each one that has got all its rows, in both directions.
 	same  map[renumber.Patient][]renumber.Patient
 	links map[renumber.Patient][]erasure.Link
+	// versions has the stored FHIR references that differ from another number of the patient only by a version.
+	versions map[renumber.Patient]bool
 
 	numeric bool // some of those are as a numeric column has them
 }
@@ -53,7 +55,7 @@ func (l Lists) FindMerges(
 ) (*Merges, error) {
 	m := &Merges{
 		found: map[renumber.Patient]bool{}, same: map[renumber.Patient][]renumber.Patient{},
-		links: map[renumber.Patient][]erasure.Link{},
+		links: map[renumber.Patient][]erasure.Link{}, versions: map[renumber.Patient]bool{},
 	}
 	for len(numbers) > 0 { // a number may have been merged again, or several into one
 		found, err := m.followLinks(l, numbers)
@@ -68,7 +70,11 @@ func (l Lists) FindMerges(
 			if err != nil {
 				return nil, err
 			}
-			found = append(found, inTable...)
+			references, err := m.followReferences(ctx, l, t, numbers)
+			if err != nil {
+				return nil, err
+			}
+			found = slices.Concat(found, inTable, references)
 		}
 
 		numbers = nil
@@ -95,8 +101,8 @@ func (m *Merges) followLinks(l Lists, numbers []renumber.Patient) (found []renum
 		if err != nil {
 			return nil, err
 		}
-		m.links[p] = links
 		for _, link := range links {
+			m.links[p] = append(m.links[p], link)
 			for _, n := range link.Spared {
 				other := renumber.Patient{Source: n.Source, Identifier: n.Identifier}
 				m.tie(p, other)
@@ -111,13 +117,11 @@ func (m *Merges) followLinks(l Lists, numbers []renumber.Patient) (found []renum
 func (m *Merges) followRows(
 	ctx context.Context, l Lists, t *schema.Table, numbers []renumber.Patient,
 ) ([]renumber.Patient, error) {
-	named, entries := map[string]bool{}, make([]entry, len(numbers))
+	entries := make([]entry, len(numbers))
 	for i, p := range numbers {
-		named[p.Source], entries[i] = true, entry{p.Source, p.Identifier}
+		entries[i] = entry{p.Source, p.Identifier}
 	}
-	anySource := named[""] || !t.Subject.PerSource || t.Subject.SourceColumn != 0
-	concerned := func(source string) bool { return anySource || named[strings.TrimSpace(source)] }
-
+	concerned := sourcesOf(t, numbers)
 	finder := renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)}
 	found, err := finder.Merged(ctx, concerned)
 	if err != nil {
@@ -143,6 +147,16 @@ func (m *Merges) followRows(
 		}
 	}
 	return found, nil
+}
+
+// sourcesOf returns a test for the sources whose deliveries to a table may have some numbers.
+func sourcesOf(t *schema.Table, numbers []renumber.Patient) func(source string) bool {
+	named := map[string]bool{}
+	for _, p := range numbers {
+		named[p.Source] = true
+	}
+	anySource := named[""] || !t.Subject.PerSource || t.Subject.SourceColumn != 0
+	return func(source string) bool { return anySource || named[strings.TrimSpace(source)] }
 }
 
 func (m *Merges) tie(a, b renumber.Patient) {

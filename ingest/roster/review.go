@@ -63,7 +63,7 @@ func (l Lists) review(
 	if use.Identifier == 0 || l.Snap.Totals(list.ID).Rows > MaxEntries || !rights.ForUpkeep().Table(list).Whole() {
 		return nil, nil
 	}
-	c := &Change{ListUse: use, list: list, twins: l.Twins(), entries: map[entry]bool{}}
+	c := &Change{ListUse: use, lists: l, list: list, twins: l.Twins(), entries: map[entry]bool{}}
 	err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) { c.entries[e] = true })
 	if err != nil { // a restriction must not wait for a damaged list, under which queries fail anyway
 		return []string{fmt.Sprintf("the entries of %s could not be checked: %v", list.Name, err)}, nil

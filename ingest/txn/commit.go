@@ -20,6 +20,14 @@ import (
 // several commands needs SetCompared or CompareKeysOf.
 func (tx *Tx) Commit(ctx context.Context, last ...catalog.Command) (catalog.Result, error) {
 	commands := slices.Concat(tx.commands, last)
+	res, err := tx.commit(ctx, commands)
+	if err == nil && len(commands) > 0 {
+		tx.recordMixUp(ctx, commands[0], res.Index)
+	}
+	return res, err
+}
+
+func (tx *Tx) commit(ctx context.Context, commands []catalog.Command) (catalog.Result, error) {
 	switch {
 	case len(commands) == 0:
 		return catalog.Result{}, nil
@@ -48,12 +56,7 @@ func (tx *Tx) commitOne(ctx context.Context, cmd catalog.Command) (catalog.Resul
 			return res, err
 		}
 	}
-
-	// The log will only see a Supersede, in which it would not find the definition that an If-Match is about.
-	withKeys := func(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
-		return tx.compareAndPropose(ctx, t, []catalog.Command{cmd})
-	}
-	return tx.committer.conditions.Propose(ctx, cmd, snapshot, withKeys)
+	return tx.compareAndPropose(ctx, t, []catalog.Command{cmd})
 }
 
 // propose checks a mapping table, and hands the finished command to the outer transaction or the catalog.
@@ -94,8 +97,9 @@ func (tx *Tx) beforeExchange(ctx context.Context, cmd catalog.Command) error {
 	switch catalog.Cause(cmd).(type) {
 	case *catalog.DecideDelivery, *catalog.RevertDelivery, *catalog.Undo:
 		snap := tx.committer.Snapshot()
-		if t, ok := snap.TableByID(snap.ChangedTable(cmd)); ok && t.HasSubject() {
-			return hook(ctx, t, cmd)
+		t, ok := snap.TableByID(snap.ChangedTable(cmd))
+		if ok && t.HasSubject() {
+			return hook(ctx, t, cmd, tx.declaresMixUp(ctx, t, cmd))
 		}
 	}
 	return nil

@@ -21,6 +21,7 @@ import (
 // otherNumbers is what the patients of a request have besides the requested numbers.
 type otherNumbers struct {
 	all      []erasure.OtherNumber
+	versions []erasure.OtherNumber // of the requested FHIR references, which go with them
 	patients []patientNumbers
 	unknown  bool // the search has failed
 }
@@ -84,6 +85,8 @@ func (e *Eraser) findOtherNumbers(
 				n := erasure.Number{Identifier: p.Identifier, Source: cmp.Or(p.Source, start.Source)}
 				if goes[n] || merges.IsSpelling(p, start) || wasErased(erased, n) {
 					one.erased = append(one.erased, n)
+				} else if merges.IsVersion(p, start) {
+					found.versions = append(found.versions, erasure.OtherNumber{Position: i + 1, Number: n, Erased: true})
 				} else if !slices.Contains(others, n) {
 					others = append(others, n)
 				}
@@ -128,7 +131,7 @@ func (o *otherNumbers) settle() {
 
 // addTo extends a request by the numbers that go, and by links to those that stay.
 func (o otherNumbers) addTo(req *erasure.Request, j *erasure.Job) {
-	req.AddOtherNumbers(o.all)
+	req.AddOtherNumbers(slices.Concat(o.all, o.versions))
 	for _, p := range o.patients {
 		req.Link(p.erased, p.spared, p.links)
 	}

@@ -38,15 +38,36 @@ func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
 type Store struct {
 	Passwords PasswordRules     // must not change once the store is in use
 	Guesses   *throttle.Limiter // of passwords and codes; likewise
+	// OnCredentialChange, if set, is called after an Update has made one; likewise. It must not block.
+	OnCredentialChange func(CredentialChange)
 
 	catalog Catalog
-	cache   Cache
+	cache   *Cache
 	editing chan struct{} // a mutex that spares local edits from conflicting with each other
 }
 
 // NewStore returns a store.
 func NewStore(cat Catalog) *Store {
-	return &Store{Guesses: new(throttle.Limiter), catalog: cat, editing: make(chan struct{}, 1)}
+	return &Store{Guesses: new(throttle.Limiter), catalog: cat, cache: new(Cache), editing: make(chan struct{}, 1)}
+}
+
+// If returns the store for one request, whose writes depend on a condition. For a nil Condition that is s.
+func (s *Store) If(c *catalog.Condition) *Store {
+	if c == nil {
+		return s
+	}
+	bound := *s
+	bound.catalog = conditional{s.catalog, c}
+	return &bound
+}
+
+type conditional struct {
+	Catalog
+	condition *catalog.Condition
+}
+
+func (c conditional) Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
+	return c.condition.Propose(ctx, c.Catalog, cmd)
 }
 
 // Catalog returns the catalog that holds the policy.
@@ -70,24 +91,51 @@ func (s *Store) Write(ctx context.Context, cmd *catalog.WriteRecords) error {
 // Update applies the changes that fn makes, atomically and on behalf of the context's principal. fn must return the
 // errors of the Edit. It runs again if the policy changes concurrently, so every check holds for the stored result.
 func (s *Store) Update(ctx context.Context, fn func(*Edit) error) error {
+	changes, err := s.update(ctx, fn)
+	if err != nil {
+		return err
+	}
+	for _, c := range changes {
+		if c.After.PasswordHash != c.Before.PasswordHash {
+			s.Guesses.ForgivePasswords(ctx, c.After.ID)
+		}
+		if s.OnCredentialChange != nil {
+			s.OnCredentialChange(c)
+		}
+	}
+	return nil
+}
+
+func (s *Store) update(ctx context.Context, fn func(*Edit) error) (changes []CredentialChange, _ error) {
 	select {
 	case s.editing <- struct{}{}:
 		defer func() { <-s.editing }()
 	case <-ctx.Done():
-		return ctx.Err()
+		return nil, ctx.Err()
 	}
 
-	return catalog.RetryOnConflict(func() error { return s.tryUpdate(ctx, fn) })
+	err := catalog.RetryOnConflict(func() error {
+		if err := s.catalog.Barrier(ctx); err != nil {
+			return err
+		}
+		var before *Policy
+		cmd, err := s.Rehearse(ctx, func(e *Edit) error {
+			before = e.actor.policy
+			return fn(e)
+		})
+		if err != nil {
+			return err
+		}
+		changes = credentialChanges(before, cmd)
+		return s.commit(ctx, cmd)
+	})
+	return changes, err
 }
 
-func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
-	if err := s.catalog.Barrier(ctx); err != nil {
-		return err
-	}
-
-	cmd, err := s.Rehearse(ctx, fn)
-	if err != nil || len(cmd.Put) == 0 {
-		return err
+// commit proposes the command of an edit, after raising the format level as far as its records need.
+func (s *Store) commit(ctx context.Context, cmd *catalog.WriteRecords) error {
+	if len(cmd.Put) == 0 {
+		return nil
 	}
 
 	if slices.ContainsFunc(cmd.Put, hasStrictWarnings) {
@@ -111,7 +159,7 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 		}
 	}
 	if slices.ContainsFunc(cmd.Put, catalog.Record.DropsDatabase) {
-		_, err = s.catalog.Propose(ctx, &catalog.DropDatabase{Records: *cmd, At: time.Now().UnixMicro()})
+		_, err := s.catalog.Propose(ctx, &catalog.DropDatabase{Records: *cmd, At: time.Now().UnixMicro()})
 		return err
 	}
 	return s.Write(ctx, cmd)

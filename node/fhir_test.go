@@ -145,15 +145,24 @@ func TestFHIRSplitsNoStoredPatient(t *testing.T) {
 	s.as("ana").expectValues("labs", "6")
 }
 
-func TestFHIROptOutWarnsOfOtherSpellings(t *testing.T) {
+func TestFHIRWishesFindStoredSpellings(t *testing.T) {
 	s := openFHIRSite(t, "PER SOURCE")
-	s.storeAsIs("Patient/1", "Patient/1/_history/2", "Patient/2")
-	for patient, want := range map[string]bool{"Patient/1": true, "Patient/2": false} {
-		a := s.sql("INSERT INTO opt_outs VALUES ('H1', '" + patient + "')")
-		if strings.Contains(a.warnings, "entries-unmatched") != want {
-			t.Errorf("%s: the warnings are %q", patient, a.warnings)
-		}
+	s.storeAsIs("Patient/1", "Patient/1/_history/2", "https://a/Patient/1/_history/3", "Patient/2/_history/1",
+		"Patient/3/_history/5", "https://a/Patient/3", "Patient/4")
+	listed := s.sql("INSERT INTO opt_outs VALUES ('H1', 'Patient/1'), ('H1', 'Patient/2')")
+	if strings.Contains(listed.warnings, "entries-unmatched") {
+		t.Errorf("the warnings are %q", listed.warnings)
 	}
+	s.as("ana").expectValues("labs", "5 6 7")
+
+	// A version is the same patient for sure, and a server that nobody has declared only probably.
+	s.expectBeyondReach(s.erase("Patient/3@H1"), "other numbers", "labs")
+	s.expectValues("labs", "1 2 3 4 6 7")
+
+	s = openFHIRSite(t, "PER SOURCE")
+	s.storeAsIs("https://a/Patient/1/_history/1", "https://b/Patient/1/_history/1")
+	s.sql("INSERT INTO opt_outs VALUES ('H1', 'https://a/Patient/1')")
+	s.as("ana").expectValues("labs", "2")
 }
 
 func TestFHIRLiftsNoWish(t *testing.T) {

@@ -5,6 +5,9 @@
 // delivery partition by partition and is then sealed or aborted. [Store.Scan] reads segments. The file format is in
 // package segment, predicate evaluation in package scan.
 //
+// More than half of this directory computes rather than stores: expr evaluates expressions, and kernel has the
+// aggregates and windows. They lie here because a scan filters and aggregates its pages.
+//
 // A Store is safe for concurrent use and has no background goroutines. A Draft is used by one goroutine at a time; it
 // syncs and verifies completed files in goroutines that exit before Finish or Abort returns.
 package storage

@@ -33,7 +33,8 @@ func visibleSources(ctx context.Context, c *client.Client) (*sources.Twins, erro
 		return nil, err
 	}
 
-	delivered, err := firstColumn(ctx, c, "SELECT DISTINCT source FROM assay.deliveries WHERE state IN ('live', 'held')")
+	const query = "SELECT DISTINCT source FROM assay.deliveries WHERE state IN ('live', 'held')"
+	delivered, err := firstColumn(ctx, c, query)
 	if err != nil {
 		return nil, err
 	}

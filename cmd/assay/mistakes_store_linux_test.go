@@ -1,7 +1,6 @@
 package main
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
@@ -102,11 +101,11 @@ func TestMoveTakesTheAuditLog(t *testing.T) {
 	c := tenantsOf(t, r.members[0].p)
 	c.addUsers()
 	r.env = append(r.env, "ASSAY_TOKEN="+c.tokens["root"])
-	c.sql("SELECT v AS before_the_move FROM labs")
-	padding := strings.Repeat(", v AS "+strings.Repeat("v", 60), 200)
+	c.sql("SELECT COALESCE(v, v) FROM labs")
+	padding := strings.Repeat(", COUNT(DISTINCT v) IS NOT NULL", 400)
 	eventually(t, func() error { // until that entry has left the catalog
 		for range 20 {
-			c.sql("SELECT v AS a" + rand.Text() + padding + " FROM beside")
+			c.sql("SELECT COUNT(*)" + padding + " FROM beside")
 		}
 		_, err := os.Stat(filepath.Join(r.root, r.store, "audit"))
 		return err
@@ -120,7 +119,7 @@ func TestMoveTakesTheAuditLog(t *testing.T) {
 	})
 	r.run("audit", "verify")
 	got := c.send(0, "root", "POST /v1/sql", "SELECT * FROM assay.audit")
-	if !strings.Contains(got.body, "before_the_move") {
+	if !strings.Contains(strings.ToUpper(got.body), "COALESCE") {
 		t.Errorf("the entry is gone: %.300s", got.body)
 	}
 }

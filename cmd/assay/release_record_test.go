@@ -157,16 +157,21 @@ func (n *sampleNode) fillUsers() []string {
 
 // commandLine returns a function that runs the node's binary as a user, with optional lines of standard input.
 func (n *sampleNode) commandLine(user string) func(line string, input ...string) {
-	var credential struct{ Token string }
-	noError(n.t, json.Unmarshal([]byte(n.ask(user, `POST /v1/tokens {"name":"sample"}`).Body), &credential))
+	token := n.token(user)
 	return func(line string, input ...string) {
 		cmd := exec.Command(n.cmd.Path, strings.Fields(line)...)
-		cmd.Env = append(os.Environ(), "ASSAY_URL="+n.url, "ASSAY_TOKEN="+credential.Token)
+		cmd.Env = append(os.Environ(), "ASSAY_URL="+n.url, "ASSAY_TOKEN="+token)
 		cmd.Stdin = strings.NewReader(strings.Join(input, "\n"))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			n.t.Fatalf("assay %s: %v: %s", line, err, out)
 		}
 	}
+}
+
+func (n *sampleNode) token(user string) string {
+	var credential struct{ Token string }
+	noError(n.t, json.Unmarshal([]byte(n.ask(user, `POST /v1/tokens {"name":"sample"}`).Body), &credential))
+	return credential.Token
 }
 
 // fillPlatform uses what catalog.LevelFailClosed adds, and returns requests that read it.

@@ -296,3 +296,26 @@ func TestRestoreErasesResultsUnderAnEarlierNumber(t *testing.T) {
 		c.expect("root", "SELECT value FROM "+table+" ORDER BY 1", "value 1 3 4")
 	}
 }
+
+func TestRestoreKeepsWishesInCopies(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "ada")
+	c.do("CREATE TABLE labs (patient TEXT, value INT) SUBJECT (patient) PER SOURCE PROTECTED",
+		"PUT /v1/tables/labs/load?source=H1&period=2025-01 patient,value\nP1,1\nP2,2\nP3,4\nP4,8\nP5,8\n",
+		"CREATE TABLE sums AS SELECT SUM(value) AS value FROM labs GROUP BY labs.value",
+		"CREATE TABLE rebuilt AS SELECT DISTINCT value FROM labs WHERE value < 8",
+		"CREATE TABLE updated AS SELECT 1 AS k, 0 AS value", "GRANT SELECT ON sums TO ada",
+		"assay backup create --wait",
+
+		"CREATE OR REPLACE TABLE rebuilt AS SELECT SUM(value) AS value FROM labs",
+		"SET STATEMENT assay_reveal_hidden = 1 FOR UPDATE updated SET value = (SELECT MAX(value) FROM labs WHERE value = k)",
+		"GRANT SELECT ON updated TO ada", "UPDATE labs SET patient = 'P9' WHERE patient = 'P3'",
+		"INSERT INTO opt_outs VALUES ('H1', 'P1')", "assay erase P2 P9 --source H1 --yes")
+	c.restore(t, c.mirror)
+
+	c.expect("ada", "SELECT value FROM sums ORDER BY 1", "value 4 16")
+	c.expect("root", "SELECT value FROM rebuilt ORDER BY 1", "value 1 4")
+	c.expect("ada", "SELECT value FROM updated", "value 0")
+	c.do("assay erase P9 --source H1 --other-numbers --yes") // only the link knows that P9 was P3
+	c.expect("root", "SELECT value FROM sums ORDER BY 1", "value 1 16")
+}

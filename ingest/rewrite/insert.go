@@ -74,8 +74,9 @@ func (rw *Rewriter) insert(ctx context.Context, in *Insertion) (*receipt.Receipt
 	if in.Expect != in.Table.Version {
 		cmd.Table = in.Table
 	}
+	commit := txn.Delivery{Command: cmd, Started: started, Replaces: in.Replaces}
 	for {
-		r, err := rw.commitDelivery(ctx, d, durability, txn.Delivery{Command: cmd, Started: started, Replaces: in.Replaces})
+		r, err := rw.commitDelivery(ctx, d, durability, commit)
 		if in.Expect == 0 || !errcode.Is(err, errcode.TableChanged) || !followOrigin(rw.writer.Snapshot(), in, cmd) {
 			return r, err
 		}

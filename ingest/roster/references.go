@@ -60,7 +60,8 @@ func (m *Merges) followReferences(
 		for _, p := range wanted[r.Patient] {
 			given, _ := fhir.Parse(p.Identifier)
 			isElsewhere := p.Source != "" && other.Source != "" && p.Source != other.Source
-			isSure := given.Server == r.Server || slices.ContainsFunc(recorded.Spellings(other.Source, p.Identifier), isStored)
+			spellings := recorded.Spellings(other.Source, p.Identifier)
+			isSure := given.Server == r.Server || slices.ContainsFunc(spellings, isStored)
 			switch {
 			case isElsewhere, other.Identifier == p.Identifier:
 			case isSure && r.Version == "": // every wish covers that spelling anyway

@@ -33,7 +33,8 @@ type patientNumbers struct {
 }
 
 func numberOf(s erasure.Subject) erasure.Number {
-	return erasure.Number{Identifier: string(subject.Canonical([]byte(s.Identifier))), Source: strings.TrimSpace(s.Source)}
+	identifier := string(subject.Canonical([]byte(s.Identifier)))
+	return erasure.Number{Identifier: identifier, Source: strings.TrimSpace(s.Source)}
 }
 
 // findOtherNumbers never fails for a table that cannot be read, since the requested numbers are erased in any case.
@@ -86,7 +87,8 @@ func (e *Eraser) findOtherNumbers(
 				if goes[n] || merges.IsSpelling(p, start) || wasErased(erased, n) {
 					one.erased = append(one.erased, n)
 				} else if merges.IsVersion(p, start) {
-					found.versions = append(found.versions, erasure.OtherNumber{Position: i + 1, Number: n, Erased: true})
+					version := erasure.OtherNumber{Position: i + 1, Number: n, Erased: true}
+					found.versions = append(found.versions, version)
 				} else if !slices.Contains(others, n) {
 					others = append(others, n)
 				}
@@ -182,7 +184,8 @@ func (c *clearing) locateSpared(ctx context.Context, jobs []*erasure.Job) error 
 		if err != nil {
 			return err
 		}
-		if err := c.update(ctx, j, func(j *erasure.Job) { j.OthersIn, j.OthersLocated = names, true }, forget...); err != nil {
+		locate := func(j *erasure.Job) { j.OthersIn, j.OthersLocated = names, true }
+		if err := c.update(ctx, j, locate, forget...); err != nil {
 			return err
 		}
 	}

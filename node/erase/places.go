@@ -186,6 +186,8 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 		if !exists {
 			name += " (dropped)"
 		}
+		// Nothing is carried through the groups of a table that is not protected.
+		carriesNobody := t.IsCopy() && !t.FromProtected && !t.HasSubject() && !t.Summary
 		switch {
 		case t.OptOutList:
 		case t.IsAttached():
@@ -195,7 +197,7 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 		case slices.ContainsFunc(refreshed, func(v *schema.Table) bool { return v.ID == t.ID }):
 		case t.Untraced || slices.ContainsFunc(t.Subject.HashLabels(), unknownLabel):
 			untraced = append(untraced, name)
-		case protection.HasUnknownOrigin(snap, policy, t), t.IsCopy() && !t.FromProtected && !t.HasSubject() && !t.Summary:
+		case protection.HasUnknownOrigin(snap, policy, t), carriesNobody:
 			unknown = append(unknown, name)
 		case t.FromProtected && !t.HasSubject() && access.IsKeptByStudy(t): // an extract's list of files
 		case !t.HasSubject() && (!t.Summary || !exists):

@@ -24,5 +24,5 @@
 //
 // The package starts no goroutines. It executes queries in one case only: recursive CTEs, through Binder.Run.
 //
-// Test it with: make test PKG='./bench/conformance ./bench/permissions'
+// Its own tests are golden plans. The results of queries are tested in bench/conformance and bench/permissions.
 package bind

@@ -2,8 +2,6 @@
 //
 // A [Resolver] serves one statement. [Resolver.Authorize] decides whether its kind may run at all. As the binder's
 // policy, the Resolver turns grants, row policies and masks into expressions over each table. Rights are always
-// today's, whichever snapshot the statement reads. The package starts no goroutines. Its tests need a whole node and
+// today's, whichever snapshot the statement reads. The package starts no goroutines. The tests that need a whole node
 // are in bench/permissions.
-//
-// Test it with: make test PKG=./bench/permissions
 package guard

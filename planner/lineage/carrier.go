@@ -130,7 +130,8 @@ func (c *carrier) throughGroups(n logical.Aggregate) logical.Node {
 	if c.isSource {
 		several = person.Constant(subject.SeveralSources)
 	}
-	return withColumn(logical.SelectColumns(&n, logical.Ordinals(0, width)), choose(compare("<>", ends...), several, ends[0]))
+	sole := choose(compare("<>", ends...), several, ends[0])
+	return withColumn(logical.SelectColumns(&n, logical.Ordinals(0, width)), sole)
 }
 
 func withColumn(p *logical.Project, e expr.Expr) logical.Node {

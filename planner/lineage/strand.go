@@ -164,7 +164,8 @@ func (w *weaver) fromTable(n logical.Node, t *schema.Table) woven {
 	for i, p := range carried {
 		s := strand{loose: true, grouped: t.HasTotals, hashed: true, shared: !p.PerSource}
 		if t.Carries(t.Subject.Column) {
-			s.labels = slices.DeleteFunc(t.Subject.HashLabels(), func(l string) bool { return l == subject.CarriedLabel })
+			isCarried := func(label string) bool { return label == subject.CarriedLabel }
+			s.labels = slices.DeleteFunc(t.Subject.HashLabels(), isCarried)
 		} else if i == 0 && len(further) < len(carried) && t.HasSubject() {
 			s.loose, s.grouped, s.who = false, false, from.who
 		}

@@ -95,8 +95,9 @@ func (w *weaver) groupFeeds(n *logical.Aggregate, s strand, all []strand) (feeds
 // areCodes reports whether some columns of a plan say nothing about a patient once they stand in a list.
 func (w *weaver) areCodes(n logical.Node, columns []int) bool {
 	origins := Origins(n)
-	return w.cargo.IsCode != nil && !slices.ContainsFunc(columns, func(c int) bool {
-		return len(origins[c]) == 0 || slices.ContainsFunc(origins[c], func(o Origin) bool { return !w.cargo.IsCode(o) })
+	isValue := func(o Origin) bool { return w.cargo.IsCode == nil || !w.cargo.IsCode(o) }
+	return !slices.ContainsFunc(columns, func(c int) bool {
+		return len(origins[c]) == 0 || slices.ContainsFunc(origins[c], isValue)
 	})
 }
 

@@ -77,7 +77,9 @@ func (l *loom) finds(conditions ...expr.Expr) (bool, error) {
 		conditions = append(conditions, l.changed)
 	}
 	matching := &logical.Filter{Input: l.rows, Cond: logical.And(conditions...)}
-	return l.cargo.Finds(&logical.Project{Input: matching, Exprs: []expr.Expr{person.Unknown()}, Names: []string{"found"}})
+	probe := &logical.Project{Input: matching}
+	probe.AddColumn(person.Unknown(), "found")
+	return l.cargo.Finds(probe)
 }
 
 // isNew is true in the rows in which a strand has a patient who is none of some others.
@@ -313,7 +315,8 @@ func (l *loom) write(into *schema.Table, p Placement) *logical.Project {
 	} else if !namesPatients && into.Column(schema.CarriedSubject) >= 0 {
 		// The subtotals of a ROLLUP by patient have no subject, and must stay when a hospital declines.
 		hasNobody := compare("is null", l.stored(into, schema.CarriedSubject))
-		set(schema.CarriedSource, choose(hasNobody, person.Constant(subject.Total), l.stored(into, schema.CarriedSource)))
+		source := l.stored(into, schema.CarriedSource)
+		set(schema.CarriedSource, choose(hasNobody, person.Constant(subject.Total), source))
 	}
 	for i, number := range p.further {
 		identifier, source := schema.CarriedNames(number)

@@ -127,7 +127,8 @@ func (t *Tracer) table(n logical.Node, table *schema.Table, ids []uint32) []Colu
 			c.Kind, c.of = Source, who
 		case id == schema.VirtualPeriodID:
 			c.Kind = Period
-		case hasSubject && table.Identifies(id), table.Untraced && stored >= 0 && mayHoldIdentifiers(table.Columns[stored].Type):
+		case hasSubject && table.Identifies(id),
+			table.Untraced && stored >= 0 && mayHoldIdentifiers(table.Columns[stored].Type):
 			c.Kind = Derived
 		}
 	}
@@ -271,7 +272,7 @@ func (t *Tracer) covers(others, people []somebody) bool {
 	})
 }
 
-// IsAboutOthers reports whether a column of an UPDATE's plan is about anybody but the person of the row that it changes.
+// IsAboutOthers reports whether a column of an UPDATE's plan is about anybody but the changed row's person.
 func (t *Tracer) IsAboutOthers(values logical.Node, c Column) bool {
 	changed := values
 	for len(changed.Inputs()) > 0 {

@@ -54,7 +54,8 @@ func (b *partBuilder) applyRefusals() error {
 	}
 	for _, p := range b.table.FurtherPatients() {
 		if at := b.table.ColumnByID(p.Source); at >= 0 {
-			rule.Matches = append(rule.Matches, Match{Column: b.table.Columns[at], Not: true, Values: declined, OrNull: true})
+			source := b.table.Columns[at]
+			rule.Matches = append(rule.Matches, Match{Column: source, Not: true, Values: declined, OrNull: true})
 		}
 	}
 	b.restrict(rule)

@@ -6,6 +6,4 @@
 // leads from an erased number to the patient's other numbers.
 //
 // node/erase runs the jobs, and ingest/exclude applies a List to rows and rejected lines.
-//
-// Test it with: make test PKG=./node
 package erasure

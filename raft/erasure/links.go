@@ -40,7 +40,14 @@ type Number struct {
 // Link is the numbers of one patient that earlier erasures have spared.
 type Link struct {
 	Spared []Number
-	key    string
+	keys   []string
+}
+
+// linkGroup is the record of the spared numbers. Keys name all such records of the patient, one for each erasure, so
+// that the next erasure can take its number out of every one.
+type linkGroup struct {
+	Spared []Number `json:"spared"`
+	Keys   []string `json:"keys"`
 }
 
 // linkEnd is the record of one number.
@@ -62,15 +69,16 @@ func Links(snap *catalog.Snapshot, identifier string, inSource func(string) bool
 		if err := secret.open(identifier, name, body, &end); err != nil {
 			return nil, err
 		}
-		link, name := Link{key: end.Key}, groupPrefix+secret.name(end.Key)
+		name := groupPrefix + secret.name(end.Key)
 		body, isLeft := records.Get(name)
 		if !isLeft || !inSource(end.Source) {
 			continue
 		}
-		if err := secret.open(end.Key, name, body, &link.Spared); err != nil {
+		var group linkGroup
+		if err := secret.open(end.Key, name, body, &group); err != nil {
 			return nil, err
 		}
-		links = append(links, link)
+		links = append(links, Link{group.Spared, group.Keys})
 	}
 	return links, nil
 }
@@ -79,20 +87,26 @@ func Links(snap *catalog.Snapshot, identifier string, inSource func(string) bool
 // keeps a number that is erased now.
 func (r *Request) Link(erased, spared []Number, earlier []Link) {
 	secret := linkSecret(r.List.key)
+	group := linkGroup{Spared: spared}
+	for _, link := range earlier {
+		group.Keys = append(group.Keys, link.keys...)
+	}
 	if len(spared) > 0 {
-		link := Link{key: rand.Text()}
-		earlier = append(slices.Clip(earlier), link)
+		key := rand.Text()
+		group.Keys = append(group.Keys, key)
 		for _, n := range slices.Concat(erased, spared) {
 			name := linkPrefix + secret.name(n.Identifier) + "/" + secret.name(n.Source)
-			r.link(name, secret.seal(n.Identifier, linkEnd{n.Source, link.key}))
+			r.link(name, secret.seal(n.Identifier, linkEnd{n.Source, key}))
 		}
 	}
-	for _, link := range earlier {
+	slices.Sort(group.Keys)
+	group.Keys = slices.Compact(group.Keys)
+	for _, key := range group.Keys {
 		var body string
 		if len(spared) > 0 {
-			body = secret.seal(link.key, spared)
+			body = secret.seal(key, group)
 		}
-		r.link(groupPrefix+secret.name(link.key), body)
+		r.link(groupPrefix+secret.name(key), body)
 	}
 }
 

@@ -92,15 +92,15 @@ func beforeDeletes(snap *catalog.Snapshot, d *catalog.Delivery) *catalog.Deliver
 	}
 }
 
-// mayHaveOptedOut reports whether a copy may hold patients who had opted out before it was made. That is so if its maker
-// reads past the opt-out list, as a steward or a hospital does.
+// mayHaveOptedOut reports whether a copy may hold patients who had opted out before it was made. That is so if its
+// maker reads past the opt-out list, as a steward or a hospital does.
 func mayHaveOptedOut(policy *access.Policy, t *schema.Table) bool {
 	// A protected copy has identifiers in clear, which only such a maker sees.
 	if t.Protected {
 		return true
 	}
 
-	// Whoever reads through a study or gets pseudonyms obeys the list. A copy that shows more than the study is private.
+	// Whoever reads through a study or gets pseudonyms obeys the list. A copy with more than the study is private.
 	isMask := func(label string) bool { return label != subject.CarriedLabel && label != subject.KeyLabel }
 	isOfStudy := policy.StudyOf(t.Database) != nil && !t.Private
 	if isOfStudy || slices.ContainsFunc(t.Subject.HashLabels(), isMask) {

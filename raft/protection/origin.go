@@ -77,7 +77,8 @@ func CheckTakesDeliveries(snap *catalog.Snapshot, policy *access.Policy, t *sche
 		return nil
 	}
 	return errs.New(errs.Conflict, CodeWouldClose, "table %q has copied rows of %s that do not name their patients, "+
-		"so an opt-out would close it together with the hospitals' files", t.Name, cmp.Or(t.CopyOf, "a protected table")).
+		"so an opt-out would close it together with the hospitals' files",
+		t.Name, cmp.Or(t.CopyOf, "a protected table")).
 		WithHint("load the file into another table; or, once every row names its patient, have an administrator run " +
 			"ALTER TABLE ... SET SUBJECT")
 }

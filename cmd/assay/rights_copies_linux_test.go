@@ -167,8 +167,12 @@ func (w *copyWalk) makeCopy() {
 			for from.blurred {
 				from = w.draw(0, c.reader)
 			}
-			steps = append(steps, fmt.Sprintf("UPDATE %s t SET %s = (SELECT BIT_OR(a.v) FROM (%s) a WHERE a.k = t.k) WHERE %s",
-				c.name, column, from.sql, oneOf(w.r, "TRUE", "k % 3 > 0")))
+			update := fmt.Sprintf("UPDATE %s t SET %s = (SELECT BIT_OR(a.v) FROM (%s) a WHERE a.k = t.k) WHERE %s",
+				c.name, column, from.sql, oneOf(w.r, "TRUE", "k % 3 > 0"))
+			if *rightsBinary != "" { // release 0.5 asks for this consent, which says nothing of opt-outs
+				update = "SET STATEMENT assay_reveal_hidden = 1 FOR " + update
+			}
+			steps = append(steps, update)
 			c.relation = relation{rereads: c.rereads || from.rereads, joins: true}
 		}
 	}

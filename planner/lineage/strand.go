@@ -26,6 +26,7 @@ type strand struct {
 	who   []somebody // whom a Tracer knows the patient as; nil once that is in doubt
 
 	loose   bool // a Tracer does not see the patient, since only the rows tell whether there is one
+	mixed   bool // it is loose in some branches of a union, and a Tracer sees it in others
 	grouped bool // some rows may be totals
 	own     bool // the patient is that of the row which an UPDATE changes
 
@@ -310,6 +311,7 @@ func (s strand) or(other strand) strand {
 	} else {
 		s.who = union(s.who, other.who)
 	}
+	s.mixed = s.mixed || other.mixed || s.loose != other.loose
 	s.loose, s.grouped = s.loose || other.loose, s.grouped || other.grouped
 	s.hashed, s.shared = s.hashed || other.hashed, s.shared || other.shared
 	s.labels = union(s.labels, other.labels)

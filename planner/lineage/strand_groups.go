@@ -38,7 +38,7 @@ func (w *weaver) throughGroups(n *logical.Aggregate, in woven) woven {
 		feeds, lists := w.groupFeeds(n, s, in.strands)
 		s.feeds = feeds
 		if !byPatient {
-			s.loose, s.grouped, s.who = true, true, nil
+			s.loose, s.mixed, s.grouped, s.who = true, false, true, nil
 		}
 		strands, values = append(strands, s), append(values, value)
 

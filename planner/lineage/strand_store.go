@@ -58,11 +58,14 @@ func (t *Tracer) newLoom(rows logical.Node, cargo Cargo, isUpdate bool) *loom {
 // Two strands of such a row may still be two patients: the sides of a FULL JOIN, or those of a join by the bare number,
 // which takes the patients of two hospitals for one. Then all of them are carried.
 func (l *loom) loosenUnlessOnePatient(rows logical.Node) {
-	named := slices.DeleteFunc(slices.Clone(l.strands), func(s strand) bool { return s.loose || !s.isPatient() })
+	isUnseen := func(s strand) bool { return s.loose && !s.mixed || !s.isPatient() }
+	named := slices.DeleteFunc(slices.Clone(l.strands), isUnseen)
 	if len(named) < 2 {
 		return
 	}
-	isAnother := func(s strand) bool { return !l.covers(s.who, named[0].who) || !l.covers(named[0].who, s.who) }
+	isAnother := func(s strand) bool {
+		return s.mixed || !l.covers(s.who, named[0].who) || !l.covers(named[0].who, s.who)
+	}
 	joinsBare := slices.ContainsFunc(l.BareUses(rows), func(u BareUse) bool { return u.Verb == "joining" })
 	if joinsBare || slices.ContainsFunc(named, isAnother) {
 		for i, s := range l.strands {

@@ -244,3 +244,52 @@ func TestErasureFindsOtherNumbers(t *testing.T) {
 		erase(request("P1", false), "[]")
 	})
 }
+
+func TestTotalsServeAsBefore(t *testing.T) {
+	s, dana := openStudySite(t)
+	const totals = " AS SELECT SUM(value) AS value FROM labs GROUP BY value DIV 2"
+	s.sql("CREATE TABLE granted"+totals, "GRANT SELECT ON granted TO study_g", "INSERT INTO opt_outs VALUES ('H1', 'P1')")
+	dana.expectValues("granted", "5 9")
+	s.sql("DELETE FROM opt_outs")
+
+	dana.sql("CREATE TABLE study_g.t" + totals)
+	s.sql("INSERT INTO opt_outs VALUES ('H1', 'P1')")
+	dana.sql("DROP TABLE study_g.t", "UNDO DROP TABLE study_g.t", "TRUNCATE study_g.t", "UNDO TRUNCATE TABLE study_g.t")
+	dana.expectValues("study_g.t", "5 9")
+	if made := dana.sql("CREATE TABLE study_g.u LIKE study_g.t"); strings.Contains(made.warnings, "private") {
+		t.Errorf("a table like one of totals warns %q", made.warnings)
+	}
+
+	s.sql("CREATE TABLE lookup (value INT)", "INSERT INTO lookup VALUES (0)", "INSERT INTO lookup SELECT MAX(value) FROM labs")
+	if places := fmt.Sprint(s.erase("P3@H1").Places); strings.Contains(places, "before they had their subject") {
+		t.Errorf("the report doubts a table that never had identifiers: %s", places)
+	}
+
+	s.must(s.as("h1").answer("declines"))
+	dana.expectValues("granted", "9")
+}
+
+func TestNoWishTakesATestFromOtherPatients(t *testing.T) {
+	const mapped = "SELECT NULL AS source, test, unit, NULL AS first_period, NULL AS last_period, LOWER(test) AS code, " +
+		"unit AS standard_unit, 1.0 AS factor, 0.0 AS offset FROM labs GROUP BY test, unit"
+	for _, linksLater := range []bool{false, true} {
+		s := openSite(t, nil).withUsers()
+		s.sql("CREATE TABLE labs (patient TEXT, test TEXT, value DECIMAL(9,1), unit TEXT) SUBJECT (patient) PROTECTED")
+		s.deliver("labs", "H1", "2025-01", resultColumns+"P1,ZINC,80,ug/dL\n")
+		if linksLater {
+			s.sql("CREATE TABLE labs_mapping (source TEXT, test TEXT, unit TEXT, first_period TEXT, last_period TEXT, "+
+				"code TEXT, standard_unit TEXT, factor DECIMAL(18,9), offset DECIMAL(18,9))", "INSERT INTO labs_mapping "+mapped)
+			s.standardize(usualColumns)
+		} else {
+			s.standardize(usualColumns).sql("INSERT INTO labs_mapping " + mapped)
+		}
+
+		s.deliver("labs", "H2", "2025-01", resultColumns+"P2,ZINC,90,\n")
+		s.sql("UPDATE labs SET unit = (SELECT MAX(unit) FROM labs o WHERE o.test = labs.test AND o._source = 'H1')")
+		s.refuses("UPDATE labs SET value = (SELECT MAX(value) FROM labs o WHERE o._source = 'H1')", "untraceable-write")
+		s.sql("CREATE TABLE kept AS SELECT code_std, value_std FROM labs_standard")
+		s.erase("P1")
+		s.expect("SELECT code_std, ROUND(value_std) FROM labs_standard", "zinc,90", "")
+		s.expect("SELECT code_std FROM kept", "zinc", "")
+	}
+}

@@ -81,7 +81,7 @@ func (d *ddlHandler) protectLike(like *sqlparse.TableName, t *schema.Table) erro
 	}
 
 	// Rules fit only a table with the same columns, lists and readers.
-	whole := s.guard.Access(model).Whole()
+	whole := s.guard.Access(model).Whole() || model.OnlyCarries() && s.guard.Rights().ForUpkeep().Table(model).Whole()
 	t.SetProtected(model.Protected && whole)
 	if !whole || model.Private || model.OptOutList || model.Database != t.Database {
 		t.Private, t.Owner = true, s.principal.UserID

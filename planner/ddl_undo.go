@@ -47,6 +47,9 @@ func mayUndo(r *access.Rights, step catalog.Step, t, today *schema.Table) bool {
 	if step.Verb == catalog.TruncateStep {
 		right = access.Delete
 	}
+	if t.OnlyCarries() { // opt-outs go on hiding the rows that return
+		r = r.ForUpkeep()
+	}
 	return r.CanOn(right, t) == nil && (r.TableAt(t, today, true).Whole() || r.Can(access.Administer) == nil)
 }
 

@@ -26,6 +26,7 @@ func (m *mutation) traceSubqueries() error {
 
 	m.next = store.NumberColumns(m.next)
 	u := &store.Update{Before: m.table, Table: m.next, Gaps: m.gaps}
+	u.Assigned = func(column int) bool { return m.values[column] != nil }
 	u.Bind = func(valuesOnly bool) (logical.Node, error) {
 		b := m.exec.executingBinder()
 		b.MayHold = nil // the statement was warned once already

@@ -54,7 +54,7 @@ func (s *execution) warnOfUnchosenStudy() {
 	}
 	for _, read := range s.footprint.reads {
 		t, ok := s.guard.Today().TableByID(read.Table.ID)
-		if !ok || !t.HasSubject() || !t.HoldsProtected() || !rights.Table(t).Readable {
+		if !ok || !t.ShowsSubject() || !t.HoldsProtected() || !rights.Table(t).Readable {
 			continue
 		}
 		study := rights.StudyThrough(t)

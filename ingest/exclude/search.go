@@ -85,7 +85,7 @@ func (h *Hits) add(s *Screen, ids []uint32, b *batch.Batch) error {
 	if id := s.table.Subject.SourceColumn; id != 0 {
 		sources = columns[s.table.ColumnByID(id)]
 	}
-	isCarried := s.table.Carries(s.table.Subject.Column) // then a row without an identifier is nobody's
+	isCarried := s.table.OnlyCarries() // then a row without an identifier is nobody's
 
 	for row := range b.Len {
 		v := b.Cols[2]

@@ -126,7 +126,7 @@ func listedIn(t *schema.Table, entries []entry) func(renumber.Patient) bool {
 
 func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) forms {
 	labels, carries := t.Subject.HashLabels(), t.Column(schema.CarriedSubject) >= 0
-	hasOthers := t.Carries(t.Subject.Column) && len(labels) > 1 // its original had only pseudonyms
+	hasOthers := t.OnlyCarries() && len(labels) > 1 // its original had only pseudonyms
 	if len(t.CarriedPatients()) > 0 {
 		labels = append(labels, subject.CarriedLabel)
 	}

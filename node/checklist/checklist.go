@@ -75,7 +75,7 @@ func (p Platform) table() Step {
 		isSource := !t.Private && !t.Reference && !catalog.IsComputed(t)
 		if t.Protected {
 			protected = true
-		} else if isSource && (hasResults || t.HasSubject()) {
+		} else if isSource && (hasResults || t.ShowsSubject()) {
 			open = append(open, t.Name)
 		}
 	}

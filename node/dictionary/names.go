@@ -63,7 +63,7 @@ func (d Dictionary) addListedNames(ctx context.Context, entry *Table) error {
 
 // columnsOfList returns the columns in which a table may have the codes and names of tests, or empty names.
 func (d Dictionary) columnsOfList(list *schema.Table, testColumn string) (code, name string) {
-	isPublicList := list.Reference && !list.Private && !list.HasSubject() && !list.HoldsProtected()
+	isPublicList := list.Reference && !list.Private && !list.ShowsSubject() && !list.HoldsProtected()
 	if !isPublicList || !d.FindsOpen(list) && !d.Rights.Table(list).Whole() {
 		return "", ""
 	}

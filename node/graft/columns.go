@@ -160,7 +160,7 @@ func (p *plan) columnsOfSettings(t *schema.Table) map[string]bool {
 func followSubject(t *restoredTable) {
 	now, next := t.rules, *t.def
 	t.def.Untraced = t.def.Untraced || now.Untraced
-	if t.then.Carries(t.then.Subject.Column) && (!now.HasSubject() || now.Carries(now.Subject.Column)) {
+	if t.then.OnlyCarries() && !now.ShowsSubject() {
 		return // it follows from the query that has made these rows
 	}
 	if !now.HasSubject() {

@@ -76,7 +76,7 @@ func listColumn(snap *catalog.Snapshot, database, name, operand string) (string,
 		return list.Columns[0].Name, nil
 	case list.Column(operand) >= 0:
 		return operand, nil
-	case list.HasSubject() && !list.Carries(list.Subject.Column):
+	case list.ShowsSubject():
 		return list.Columns[list.ColumnByID(list.Subject.Column)].Name, nil
 	}
 	return "", errs.New(errs.Meaning, "bad-policy", "list %q has several columns", name).

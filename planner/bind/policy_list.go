@@ -87,7 +87,7 @@ func (c *Conditions) asListTest(e sqlparse.Expr, s stance, definite bool) sqlpar
 	if test.list != nil {
 		test.pinned = test.pinned || slices.ContainsFunc(conjuncts(in.Query.(*sqlparse.Select).Where), c.joinsSource)
 	}
-	if !c.Table.HasSubject() && !test.sure { // whatever it hides, padding must not defeat that
+	if !c.Table.ShowsSubject() && !test.sure { // whatever it hides, padding must not defeat that
 		test.identifier = slices.IndexFunc(operands, func(e sqlparse.Expr) bool { return !c.isSource(e) })
 	}
 
@@ -137,7 +137,7 @@ func (c *Conditions) existsAsIn(e *sqlparse.Subquery) *sqlparse.In {
 	terms := conjuncts(q.Where)
 	for i, term := range terms {
 		for ours, theirs := range sides(term) {
-			if !isOurs(ours) || isOurs(theirs) || c.isSource(ours) || c.Table.HasSubject() && !c.readsSubject(ours) {
+			if !isOurs(ours) || isOurs(theirs) || c.isSource(ours) || c.Table.ShowsSubject() && !c.readsSubject(ours) {
 				continue
 			}
 			listed := *q

@@ -38,7 +38,7 @@ func (a Access) choosesPeople(t *schema.Table, column int) bool {
 	operands, readsList := sqlparse.References(condition)
 	mayIdentify := func(c *sqlparse.Column) bool {
 		at := t.Column(c.Name)
-		return at >= 0 && (!t.HasSubject() || t.Identifies(t.Columns[at].ID))
+		return at >= 0 && (!t.ShowsSubject() || t.Identifies(t.Columns[at].ID))
 	}
 	return readsList && (len(operands) == 0 || slices.ContainsFunc(operands, mayIdentify))
 }

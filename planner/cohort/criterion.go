@@ -37,7 +37,7 @@ func (r Reader) resolve(c Criterion, number int) (_ *selection, err error) {
 	}
 	t := s.table
 	how, masked := r.Rights.Table(t).Masks[t.Subject.Column]
-	if !t.HasSubject() || t.Carries(t.Subject.Column) || s.hidden[t.Subject.Column] ||
+	if !t.ShowsSubject() || s.hidden[t.Subject.Column] ||
 		masked && how.Method != access.MaskHash {
 		return nil, errBad("table %q does not show you which patient a row is about", t.Name).
 			WithHint("a steward can name that column with ALTER TABLE ... SET SUBJECT")

@@ -59,7 +59,7 @@ func (t *Tracer) Store(into *schema.Table, rows logical.Node, cargo Cargo) (logi
 	}
 
 	// The carried person is the table's subject only if it has no other.
-	isSubject := !trial.HasSubject() || trial.Carries(trial.Subject.Column)
+	isSubject := !trial.ShowsSubject()
 	described := Column{Kind: Null}
 	if isSubject {
 		described = who

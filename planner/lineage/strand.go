@@ -164,7 +164,7 @@ func (w *weaver) fromTable(n logical.Node, t *schema.Table) woven {
 	carried, further := t.CarriedPatients(), t.FurtherPatients()
 	for i, p := range carried {
 		s := strand{loose: true, grouped: t.HasTotals, hashed: true, shared: !p.PerSource}
-		if t.Carries(t.Subject.Column) {
+		if t.OnlyCarries() {
 			isCarried := func(label string) bool { return label == subject.CarriedLabel }
 			s.labels = slices.DeleteFunc(t.Subject.HashLabels(), isCarried)
 		} else if i == 0 && len(further) < len(carried) && t.HasSubject() {

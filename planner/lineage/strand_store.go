@@ -201,7 +201,7 @@ func (l *loom) withNewPatients(strands []int, known []patient, accumulate bool) 
 
 // placeFirst makes the first carried patient the subject of a table that has no other, and reports whether it is.
 func (l *loom) placeFirst(into *schema.Table, loose []int, hadFirst bool) bool {
-	if into.HasSubject() && !into.Carries(into.Subject.Column) {
+	if into.ShowsSubject() {
 		return false
 	}
 	identifier := l.cargo.Place(schema.CarriedSubject)
@@ -265,7 +265,7 @@ func (l *loom) stored(into *schema.Table, name string) expr.Expr {
 // valueOf returns a strand as a pair of the table's columns must hold it.
 func (l *loom) valueOf(into *schema.Table, i int) patient {
 	p := l.patients[i]
-	countsSources := into.Subject.PerSource || !into.Carries(into.Subject.Column)
+	countsSources := into.Subject.PerSource || !into.OnlyCarries()
 	if l.strands[i].shared && countsSources {
 		p.source = choose(isPatient(p.identifier), person.Constant(subject.SeveralSources), p.source)
 	}

@@ -53,9 +53,12 @@ func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error
 	stored, gaps := p.InheritSubject(into, rows)
 
 	isUnnamed := gaps.Untraced != "" && into.PatientColumns() == nil
-	stored, groups, err := p.storingTracer().StoreGroups(into, stored, p.cargo(into), gaps)
-	if err != nil {
-		return nil, err
+	var groups lineage.Gaps
+	if !p.isMapping(into) {
+		var err error
+		if stored, groups, err = p.storingTracer().StoreGroups(into, stored, p.cargo(into), gaps); err != nil {
+			return nil, err
+		}
 	}
 	if groups.Untraced != "" {
 		into.Untraced, isUnnamed = true, true
@@ -74,6 +77,13 @@ func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error
 		p.WarnOfErasureGaps(into, gaps)
 	}
 	return stored, nil
+}
+
+// isMapping reports whether a table is, or replaces, a mapping table. Its rows describe tests, and serve all patients,
+// even if only one had the test so far.
+func (p *Path) isMapping(into *schema.Table) bool {
+	old, exists := p.Snap.Table(into.Name)
+	return exists && !p.Temporary && measure.IsMapping(p.Snap, old)
 }
 
 // InheritSubject is the part of Store that follows from the statement alone. It runs no query, and warns of nothing.
@@ -167,7 +177,8 @@ func (p *Path) checkTraceable(into, before *schema.Table, gaps lineage.Gaps, isU
 	switch {
 	case p.hasDeliveries(into):
 		return refusal.WithHint("a table with the hospitals' files is never closed, so store the values in another " +
-			"table; or take each from a row of the same patient, matched by _subject")
+			"table; or leave out the groups of one patient with HAVING COUNT(DISTINCT _subject) > 1; or, in a " +
+			"table of results, take each value from a row of the same patient, matched by _subject")
 	case gaps.Totals && !p.hasProvenance():
 		return refusal.WithHint("have an operator run assay cluster upgrade, after which a row can have several " +
 			"patients; or store each group in a table of its own")

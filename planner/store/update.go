@@ -43,8 +43,9 @@ type Update struct {
 	Table  *schema.Table // its next definition, whose columns have IDs
 	// Bind plans the table's rows after the statement, and in a last column whether each has changed. With valuesOnly,
 	// it returns just the changed rows, and WHERE has no part in their values.
-	Bind func(valuesOnly bool) (logical.Node, error)
-	Gaps lineage.Gaps
+	Bind     func(valuesOnly bool) (logical.Node, error)
+	Assigned func(column int) bool
+	Gaps     lineage.Gaps
 
 	placement lineage.Placement
 }
@@ -59,8 +60,12 @@ func (p *Path) TraceUpdate(u *Update) error {
 	if err != nil {
 		return err
 	}
+	origins := lineage.Origins(rows)[:len(into.Columns)]
+	if p.isMapping(into) || p.hasDeliveries(into) && p.assignsCodes(u, origins) {
+		return p.CheckStaysOpen(into, u.Before, u.Gaps)
+	}
 	isOther := func(o lineage.Origin) bool { return o.Table.ID != into.ID && p.latest(o.Table).IsAboutPeople() }
-	readsOthers := slices.ContainsFunc(slices.Concat(lineage.Origins(rows)[:len(into.Columns)]...), isOther)
+	readsOthers := slices.ContainsFunc(slices.Concat(origins...), isOther)
 
 	before := *into
 	placement, copies, gaps, err := p.storingTracer().PlaceUpdate(into, rows, p.cargo(into))
@@ -83,6 +88,18 @@ func (p *Path) TraceUpdate(u *Update) error {
 		p.noteCarried(into, &before, gaps)
 	}
 	return p.checkTraceable(into, u.Before, gaps, gaps.Untraced != "")
+}
+
+// assignsCodes reports whether an UPDATE only passes tests and units from row to row, as in filling a missing unit.
+func (p *Path) assignsCodes(u *Update, origins [][]lineage.Origin) bool {
+	isValue := func(o lineage.Origin) bool { return p.latest(o.Table).IsAboutPeople() && !p.isCode(o) }
+	for i, c := range u.Table.Columns {
+		isCode := p.isCode(lineage.Origin{Table: u.Table, Column: c.ID})
+		if u.Assigned(i) && (!isCode || slices.ContainsFunc(origins[i], isValue)) {
+			return false
+		}
+	}
+	return true
 }
 
 // CarriesPatients reports whether StoreUpdate has anything to add. u may be nil.

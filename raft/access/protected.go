@@ -72,7 +72,7 @@ func (b *partBuilder) applyProtection() error {
 	}
 
 	t := b.table.WithSubjectOf(today)
-	if !t.HasSubject() && !masks && today.Carries(today.Subject.Column) {
+	if !t.HasSubject() && !masks && today.OnlyCarries() {
 		// The version is from before the first row of a single patient, so only its own traits can close it.
 		b.part.OptOuts = false
 		return nil

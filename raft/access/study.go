@@ -84,7 +84,8 @@ func (p *Policy) studyRolesOf(u *User, now time.Time) (names []string) {
 // studyBehind returns the study to whose terms a grant on the hospitals' rows is subject, or nil.
 func (b *viewBuilder) studyBehind(g HeldGrant) *Role {
 	role, t := b.policy.StudyOf(g.Grantee), b.current()
-	if role == nil || t.Database == role.Study.Database || len(g.Columns) == 0 && !t.HasSubject() {
+	hasResults := t.HasSubject() && (!t.OnlyCarries() || !t.HasTotals)
+	if role == nil || t.Database == role.Study.Database || len(g.Columns) == 0 && !hasResults {
 		return nil
 	}
 	return role
@@ -98,7 +99,12 @@ func (b *partBuilder) applyStudy() error {
 	}
 	terms, t := role.Study, b.table.WithSubjectOf(b.current())
 	if !b.current().Protected || t.ColumnByID(t.Subject.Column) < 0 {
-		return denied("study %q reads table %q only while that is protected", role.Name, t.Name)
+		refusal := denied("study %q reads table %q only while that is protected", role.Name, t.Name)
+		if b.current().OnlyCarries() {
+			return refusal.WithHint("its rows may be single results; a study can read a table of totals that is " +
+				"made after assay cluster upgrade")
+		}
+		return refusal
 	}
 
 	identifier := t.Columns[t.ColumnByID(t.Subject.Column)]

@@ -34,10 +34,14 @@ func (b *partBuilder) applyNarrowing() error {
 	return nil
 }
 
-// applyRefusals takes the hospitals that have declined out of a study's own tables, for those who obey opt-outs.
+// applyRefusals takes the hospitals that have declined out of a study's own tables, and out of the totals that are
+// granted to it, for those who obey opt-outs.
 func (b *partBuilder) applyRefusals() error {
 	today := b.current()
 	role := b.policy.StudyOf(today.Database)
+	if role == nil && today.OnlyCarries() {
+		role = b.policy.StudyOf(b.selects[0].Grantee)
+	}
 	if role == nil || len(role.Study.Declined) == 0 || !today.FromProtected || !b.obeysOptOuts() {
 		return nil
 	}

@@ -111,10 +111,13 @@ func tableMarkKey(kind string, table uint32) documentKey {
 }
 
 // LateSubjects names the tables whose identifiers may be in the catalog's log, because they were loaded before they had
-// their subject.
+// their subject. A carried subject does not count, since the earlier rows lack its column.
 func (s *Snapshot) LateSubjects() (names []string) {
 	for _, d := range s.Documents(lateSubjectKind, 0) {
-		names = append(names, d.Body)
+		id, _ := strconv.ParseUint(d.Name, 10, 32) // tableMarkKey has written it
+		if t, ok := s.LastDefinition(uint32(id)); !ok || !t.OnlyCarries() {
+			names = append(names, d.Body)
+		}
 	}
 	return names
 }

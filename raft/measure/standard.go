@@ -130,6 +130,16 @@ func Standardize(ctx context.Context, cat tables.Catalog, t *schema.Table, s Sta
 		return ErrNoStandard(snap, t)
 	}
 
+	if mapping.OnlyCarries() { // one patient's wish must not take a test from all others
+		cmd := &catalog.PutTable{Table: *mapping, Expect: mapping.Version, At: time.Now().UnixMicro()}
+		cmd.Table.Subject, cmd.Table.HasTotals = schema.Subject{}, false
+		res, err := cat.Propose(ctx, cmd)
+		if err != nil {
+			return err
+		}
+		mapping = res.Table
+	}
+
 	view, err := putView(ctx, cat, t, mapping, s.View, owner)
 	if err != nil {
 		return err

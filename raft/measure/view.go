@@ -109,7 +109,7 @@ func defineView(
 			v.addImplicit("r."+column.Name, column.Name)
 		}
 	}
-	showsSubject := t.HasSubject() && !hidden[t.Subject.Column] && !t.Carries(t.Subject.Column)
+	showsSubject := t.ShowsSubject() && !hidden[t.Subject.Column]
 	if implicit && showsSubject && t.Column(schema.VirtualSubject) < 0 {
 		v.addImplicit("r."+schema.VirtualSubject, schema.VirtualSubject)
 	}

@@ -47,7 +47,7 @@ func UseIn(snap *catalog.Snapshot, rule *access.RowPolicy, classify access.ListC
 func useUnder(
 	snap *catalog.Snapshot, rules []*access.RowPolicy, classify access.ListClassifier, list *schema.Table,
 ) (use ListUse, isList bool) {
-	if !list.Carries(list.Subject.Column) { // no policy can read that
+	if !list.OnlyCarries() { // no policy can read that
 		use.Identifier = list.Subject.Column
 		if list.Subject.PerSource {
 			use.Source = list.Subject.SourceID()

@@ -62,7 +62,7 @@ func HasUnknownOrigin(snap *catalog.Snapshot, policy *access.Policy, t *schema.T
 	hasSubquery := func(c catalog.Change) bool {
 		return c.Kind == "update" && c.Reverted == 0 && strings.Contains(strings.ToLower(c.Statement), "select")
 	}
-	isFollowed := t.Carries(t.Subject.Column)
+	isFollowed := t.OnlyCarries()
 	return policy.StudyOf(t.Database) != nil && !isFollowed && slices.ContainsFunc(snap.Changes(t.ID), hasSubquery)
 }
 

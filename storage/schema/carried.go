@@ -47,15 +47,22 @@ func (t *Table) Carries(column uint32) bool {
 	return at >= 0 && t.Columns[at].IsCarried()
 }
 
+// OnlyCarries reports whether the table's subject is a carried column. Its users know it as a table without patients.
+func (t *Table) OnlyCarries() bool { return t.Carries(t.Subject.Column) }
+
+// ShowsSubject reports whether the table has a subject that is one of its users' columns.
+func (t *Table) ShowsSubject() bool { return t.HasSubject() && !t.OnlyCarries() }
+
 // CarriedPatient is one pair of carried columns, by their IDs. Source is 0 if the table lacks that column.
 type CarriedPatient struct {
 	Identifier, Source uint32
 	PerSource          bool // the identifier names a patient only together with the source
 }
 
-// CarriedPatients returns the pairs that the table has, in the order of their numbers.
+// CarriedPatients returns the pairs that the table has, in the order of their numbers. They mean nothing in a table
+// that has lost its subject.
 func (t *Table) CarriedPatients() (all []CarriedPatient) {
-	if !slices.ContainsFunc(t.Columns, Column.IsCarried) {
+	if !t.HasSubject() || !slices.ContainsFunc(t.Columns, Column.IsCarried) {
 		return nil
 	}
 	idOf := func(name string) uint32 {
@@ -65,7 +72,7 @@ func (t *Table) CarriedPatients() (all []CarriedPatient) {
 		return 0
 	}
 
-	sharesNumbers := t.Carries(t.Subject.Column) && !t.Subject.PerSource
+	sharesNumbers := t.OnlyCarries() && !t.Subject.PerSource
 	for number := 1; number <= MaxCarriedPatients; number++ {
 		identifier, source := CarriedNames(number)
 		p := CarriedPatient{Identifier: idOf(identifier), Source: idOf(source)}

@@ -30,7 +30,7 @@ func (c Caller) Delivery(id schema.ID) (*catalog.Delivery, error) {
 // What remains of a dropped table is for those who manage and read all tables of its database.
 func (c Caller) SeesStatements(table uint32) bool {
 	if t, ok := c.snap.TableByID(table); ok {
-		return c.Whole(t) == nil
+		return c.Whole(t) == nil || t.OnlyCarries() && New(c.ForUpkeep(), c.snap).Whole(t) == nil
 	}
 
 	last, ok := c.snap.LastDefinition(table)

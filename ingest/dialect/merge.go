@@ -16,6 +16,7 @@ import (
 //	2025-02-01 | 7:05   ->  2025-02-01 07:05
 //	LT         | 0.5    ->  <0.5
 //	           | pos    ->  pos
+//	0.5        | <0.5   ->  <0.5
 //	4.2        | 5.1        the record is rejected
 
 // findMerges groups the fields that different entries of the mapping send to one column. own has their headings and
@@ -77,12 +78,15 @@ func (f *File) MergeFields(ch *csvscan.Chunk) {
 		ch.Contiguous = false
 		f.padClocks(ch, group[0], group[1])
 		f.padClocks(ch, group[1], group[0])
+		for _, field := range group {
+			f.spellOperators(ch, field)
+		}
 		for i := range ch.Records {
 			rec := &ch.Records[i]
 			isWellFormed := int(rec.Fields) == f.Width || f.TrailingDelimiter && int(rec.Fields) == f.Width+1
 			if rec.Fault == csvscan.NoFault && isWellFormed && !f.mergeRow(ch, ch.Row(rec), group) {
 				ch.SetFault(i, fmt.Sprintf("the cells that fill column %q differ, and are neither a date with its "+
-					"time nor a number with its sign; leave the wrong heading out with columns=HEADING:",
+					"time nor two forms of one result; leave the wrong heading out with columns=HEADING:",
 					f.Names[group[0]]))
 			}
 		}
@@ -117,6 +121,32 @@ func (f *File) padClocks(ch *csvscan.Chunk, clock, date int) {
 	}
 }
 
+// spellOperators replaces the concepts of OMOP's operators by their signs, if a field has nothing else.
+func (f *File) spellOperators(ch *csvscan.Chunk, field int) {
+	var cells []*csvscan.Field
+	isOperator := strings.Contains(strings.ToLower(f.heading(field)), "operator") // its concepts may all be 0
+	for i := range ch.Records {
+		row := ch.Row(&ch.Records[i])
+		if len(row) < f.Width {
+			continue
+		}
+		sign, isConcept := convert.OperatorSign(ch.Bytes(row[field]))
+		if written, isSign := convert.SignOf(ch.Bytes(row[field])); isConcept {
+			cells, isOperator = append(cells, &row[field]), isOperator || sign != ""
+		} else if !isSign || written != "" {
+			return
+		}
+	}
+	if !isOperator {
+		return
+	}
+	for _, cell := range cells {
+		sign, _ := convert.OperatorSign(ch.Bytes(*cell))
+		ch.Data = append(ch.Data, sign...)
+		*cell = csvscan.NewField(len(ch.Data)-len(sign), len(ch.Data), cell.Quoted())
+	}
+}
+
 func (f *File) mergeRow(ch *csvscan.Chunk, row []csvscan.Field, group []int) (ok bool) {
 	merged := row[group[0]]
 	for _, field := range group[1:] {
@@ -146,6 +176,10 @@ func (f *File) mergeCells(ch *csvscan.Chunk, a, b csvscan.Field) (_ csvscan.Fiel
 	case addsNothing(y), bytes.Equal(x, y):
 		return a, true
 	case addsNothing(x):
+		return b, true
+	case convert.Outweighs(x, y):
+		return a, true
+	case convert.Outweighs(y, x):
 		return b, true
 	case a.Escaped() || b.Escaped():
 		return a, false

@@ -157,6 +157,8 @@ const (
 const (
 	// CapProvenance allows copies that record their originals and hospitals, and that carry several patients in a row.
 	CapProvenance = Capability(LevelSix)
+	// CapRangeFields allows mappings in which one heading fills both limits of a reference range.
+	CapRangeFields = Capability(LevelSix)
 )
 
 // Level returns the lowest level that has the capability.

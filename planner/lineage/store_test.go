@@ -118,9 +118,11 @@ func TestEveryRowOfOnePatientCarriesThatPatient(t *testing.T) {
 		{"SELECT DISTINCT test, value FROM labs", roomy, carried},
 		{"SELECT COUNT(*) FROM labs", roomy, carried},
 		{"SELECT value FROM labs UNION SELECT value FROM totals", roomy, carried},
-		{"SELECT a.value, b.value AS other FROM (SELECT l.value, r.test FROM labs l FULL JOIN labs r ON r.value = l.value) a " +
-			"LEFT JOIN (SELECT MAX(value) AS value FROM labs UNION ALL SELECT value FROM labs) b ON b.value = a.value",
-			roomy, carried + " +further +further"},
+		{
+			"SELECT a.value, b.value AS other FROM (SELECT l.value, r.test FROM labs l FULL JOIN labs r ON r.value = l.value) a " +
+				"LEFT JOIN (SELECT MAX(value) AS value FROM labs UNION ALL SELECT value FROM labs) b ON b.value = a.value",
+			roomy, carried + " +further +further",
+		},
 		{"SELECT value FROM labs EXCEPT SELECT 1", roomy, carried},
 		{"SELECT t.test, COUNT(l.value) FROM tests t LEFT JOIN labs l USING (test) GROUP BY 1", roomy, carried},
 		{"SELECT test, SUM(value) FROM totals GROUP BY ROLLUP(test)", roomy, carried},

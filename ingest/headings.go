@@ -72,6 +72,11 @@ func (ld *load) proposeMapping(file *dialect.File, sample [][]string) *mappingPr
 	unmatched, unfilled := infer.Unmatched(ld.matched, file)
 	roles := meaning.OfTable(ld.snapshot(), ld.matched)
 	lines := meaning.Map(meaning.Fields(file.Names, sample), unmatched, roles, unfilled)
+	for i, line := range lines {
+		if line.High != "" {
+			lines[i].Column = dialect.RangeTarget(line.Column, line.High)
+		}
+	}
 	return &mappingProposal{file: file, lines: lines}
 }
 

@@ -110,6 +110,7 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 		served = append(served, checkNotation(ctx, c)...)
 		served = append(served, checkTwins(ctx, c)...)
 		served = append(served, checkCopies(ctx, c)...)
+		served = append(served, checkTests(ctx, c)...)
 		served = append(served, checkOrder(ctx, c)...)
 		served = append(served, checkSetUp(ctx, c)...)
 	}

@@ -103,7 +103,8 @@ func (mc measureCmd) setCommand() *cobra.Command {
 		Short: "Declare which columns hold the tests and values",
 		Args:  cobra.ExactArgs(1),
 		Long: `Declare the test, value, unit and reference range columns of a table. Without flags, accept what
-"assay measure show" proposes. From then on, each delivery is checked per test against its source's past.`,
+"assay measure show" proposes. From then on, each delivery is checked per test against its source's past.
+With both --test and --value, the flags replace the declaration. Otherwise they change only their own roles.`,
 		Example: `  assay measure set labs
   assay measure set labs --test test_code --value value --unit unit`,
 	}
@@ -114,17 +115,36 @@ func (mc measureCmd) setCommand() *cobra.Command {
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := tablePath(args[0]) + "/measure"
-		if columns == (measure.Columns{}) {
+		isGiven := func(role roleFlag) bool { return cmd.Flags().Changed(role.name) }
+		if !slices.ContainsFunc(measureFlags(&columns), isGiven) {
 			if err := c.Call(ctx, http.MethodGet, path+"/proposal", nil, &columns); err != nil {
 				return err
 			}
 		}
+		keepOtherRoles(ctx, c, path, cmd, &columns)
 		if err := c.Call(ctx, http.MethodPut, path, columns, &columns); err != nil {
 			return err
 		}
 		return mc.printColumns(format, columns)
 	})
 	return cmd
+}
+
+// keepOtherRoles completes flags that lack the test or the value from the table's present declaration, if it has one.
+func keepOtherRoles(ctx context.Context, c *client.Client, path string, cmd *cobra.Command, to *measure.Columns) {
+	var now measure.Columns
+	if to.Test != "" && to.Value != "" || c.Call(ctx, http.MethodGet, path, nil, &now) != nil {
+		return // after an error, declaring fails too, and says why
+	}
+	present := measureFlags(&now)
+	for i, role := range measureFlags(to) {
+		isReused := slices.ContainsFunc(measureFlags(to), func(other roleFlag) bool {
+			return cmd.Flags().Changed(other.name) && strings.EqualFold(*other.value, *present[i].value)
+		})
+		if !cmd.Flags().Changed(role.name) && !isReused {
+			*role.value = *present[i].value
+		}
+	}
 }
 
 func (mc measureCmd) unsetCommand() *cobra.Command {

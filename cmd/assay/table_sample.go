@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -25,7 +26,7 @@ type sampleFlags struct {
 	reading         sniffFlags
 	key, keep, omit []string
 
-	unprotected, loadDoubtful, sharedNumbers, dryRun bool
+	unprotected, loadDoubtful, sharedNumbers, wide, dryRun bool
 }
 
 func roleFlags(b *blueprint.Blueprint) []roleFlag {
@@ -47,6 +48,7 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	fl.BoolVar(&f.unprotected, "unprotected", false, "let readers see patients' numbers")
 	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
 	fl.BoolVar(&f.sharedNumbers, "shared-patient-numbers", false, "a patient has the same number at all hospitals")
+	fl.BoolVar(&f.wide, "wide", false, "keep a column for each test, if the sample has those")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "only print the proposal")
 
 	cmd.Flags().AddFlagSet(fl)
@@ -61,8 +63,7 @@ func (f *sampleFlags) given() (found bool) {
 	return found
 }
 
-// propose returns the blueprint of the sample, as the flags change it.
-func (f *sampleFlags) propose(ctx context.Context) (*blueprint.Blueprint, error) {
+func (f *sampleFlags) sniff(ctx context.Context) (*ingest.Sniffed, error) {
 	if f.from == "" {
 		return nil, cli.Usagef("these flags need a sample file; add --from FILE")
 	}
@@ -80,8 +81,20 @@ func (f *sampleFlags) propose(ctx context.Context) (*blueprint.Blueprint, error)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.from, err)
 	}
+	return sniffed, nil
+}
 
-	b := blueprint.Propose(sniffed, f.set.Lookup("patient").Value.String())
+// flagOf returns the name of the flag for a role of a blueprint.
+func flagOf(role string) string { return strings.ReplaceAll(role, "_", "-") }
+
+// propose returns the blueprint of the sample, as the flags change it.
+func (f *sampleFlags) propose(sniffed *ingest.Sniffed) (*blueprint.Blueprint, error) {
+	chosen := map[meaning.Role]string{}
+	for name, role := range blueprint.Roles() {
+		chosen[role] = f.set.Lookup(flagOf(name)).Value.String()
+	}
+	b := blueprint.Propose(sniffed, chosen)
+	b.Questions = slices.DeleteFunc(b.Questions, func(q blueprint.Question) bool { return f.set.Changed(flagOf(q.Role)) })
 	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = f.unprotected, f.loadDoubtful, f.sharedNumbers
 	for _, role := range roleFlags(b) {
 		if flag := f.set.Lookup(role.name); flag.Changed {
@@ -106,6 +119,11 @@ func (f *sampleFlags) propose(ctx context.Context) (*blueprint.Blueprint, error)
 		}
 		b.Withdrawn = &blueprint.Withdrawn{Column: column, Values: strings.Split(values, ",")}
 	}
+	for i, c := range b.Columns {
+		if f.wide && (c.ReadAs == blueprint.AsTest || c.ReadAs == blueprint.BesideTest) {
+			b.Columns[i].Keep()
+		}
+	}
 	for _, heading := range slices.Concat(f.keep, f.omit) {
 		c := b.Column(heading)
 		if c == nil {
@@ -116,12 +134,17 @@ func (f *sampleFlags) propose(ctx context.Context) (*blueprint.Blueprint, error)
 			c.Name = ""
 		}
 	}
+	b.DropUnfilled()
 	b.LeaveRoom()
 	return b, nil
 }
 
 func (tc tableCmd) createFromSample(ctx context.Context, c *client.Client, name string, f *sampleFlags) error {
-	b, err := f.propose(ctx)
+	sniffed, err := f.sniff(ctx)
+	if err != nil {
+		return err
+	}
+	b, err := tc.settleQuestions(ctx, f, sniffed)
 	if err != nil {
 		return err
 	}
@@ -132,11 +155,16 @@ func (tc tableCmd) createFromSample(ctx context.Context, c *client.Client, name 
 	if err := tc.printBlueprint(b); err != nil {
 		return err
 	}
+	if err := tc.printReading(b.Read(sniffed)); err != nil {
+		return err
+	}
+	tc.printQuestions(b)
 	if b.Patient == "" && !b.Unprotected {
 		return cli.Usagef("no column looks like the patient's number; name it with --patient, or add --unprotected")
 	}
 
 	verb := "would be"
+	b.Questions = nil // a server of an earlier release knows none
 	if f.dryRun {
 		err = b.Resolve()
 	} else {
@@ -153,7 +181,7 @@ func (tc tableCmd) createFromSample(ctx context.Context, c *client.Client, name 
 	if b.LoadDoubtful {
 		doubtful = "loaded"
 	}
-	if !b.HasMeasure() {
+	if !b.HasZone() {
 		zone = "UTC"
 	} else if b.Measure.TimeZone != measure.PlatformZone {
 		zone = cmp.Or(b.Measure.TimeZone, zone)
@@ -177,6 +205,14 @@ func (tc tableCmd) printBlueprint(b *blueprint.Blueprint) error {
 			roles = append(roles, "key")
 		}
 		switch w := b.Withdrawn; {
+		case c.ReadAs == blueprint.AsRange:
+			roles = append(roles, "fills ref-low and ref-high")
+		case c.ReadAs == blueprint.AsTest:
+			roles = append(roles, strings.TrimSuffix("results of the test "+c.Test.Code+" in "+c.Test.Unit, " in "))
+		case c.ReadAs == blueprint.BesideTest:
+			roles = append(roles, "belongs to a test")
+		case c.Added:
+			roles = append(roles, "added")
 		case c.Name == "":
 			roles = append(roles, strings.TrimSuffix("left out: "+c.Identifies, ": "))
 		case c.PartOf != "":

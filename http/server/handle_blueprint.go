@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
@@ -25,14 +26,28 @@ func (h uploadHandlers) blueprintRoute() route {
 		id: "proposeTable", tag: "uploads", nodeLocal: relay.Uploads,
 		summary: "Propose a table for files like this one",
 		rule:    gate.Needs(access.Load), audit: trail.Ahead,
-		params:     append(ingest.DialectParameters(), "patient_column"),
+		params:     append(ingest.DialectParameters(), "patient_column", "test_column", "value_column"),
 		readsCells: true,
 		request:    noBody(),
 		responses:  okJSON[blueprint.Blueprint]("the proposal"),
 	}
 }
 
-func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
+func (h uploadHandlers) readingRoute() route {
+	return route{
+		method: "POST", path: "/v1/uploads/{id}/reading", handle: h.read,
+		id: "readAsPlanned", tag: "uploads", nodeLocal: relay.Uploads,
+		summary: "Show the results that a blueprint finds in the first rows of this file",
+		rule:    gate.Needs(access.Load), audit: trail.Ahead,
+		params:     ingest.DialectParameters(),
+		readsCells: true,
+		request:    jsonBody[blueprint.Blueprint](),
+		responses:  okJSON[blueprint.Reading]("some results in words, the commonest tests, and what is lacking"),
+	}
+}
+
+// withSample answers with what a function makes of the beginning of an upload.
+func (h uploadHandlers) withSample(w http.ResponseWriter, r *http.Request, answer func(*ingest.Sniffed) any) error {
 	id, err := h.visibleID(r)
 	if err != nil {
 		return err
@@ -52,7 +67,25 @@ func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, blueprint.Propose(file, paramsOf(r).text("patient_column")))
+	return writeJSON(w, http.StatusOK, answer(file))
+}
+
+func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
+	return h.withSample(w, r, func(file *ingest.Sniffed) any {
+		return blueprint.Propose(file, map[meaning.Role]string{
+			meaning.Patient: paramsOf(r).text("patient_column"),
+			meaning.Test:    paramsOf(r).text("test_column"),
+			meaning.Value:   paramsOf(r).text("value_column"),
+		})
+	})
+}
+
+func (h uploadHandlers) read(w http.ResponseWriter, r *http.Request) error {
+	var b blueprint.Blueprint
+	if err := readJSON(r, &b); err != nil {
+		return err
+	}
+	return h.withSample(w, r, func(file *ingest.Sniffed) any { return b.Read(file) })
 }
 
 func (h tableHandlers) blueprintRoute() route {
@@ -75,6 +108,9 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 	if !h.catalog.Snapshot().Has(catalog.CapMergedFields) {
 		b.KeepPartsApart()
 	}
+	if !h.catalog.Snapshot().Has(catalog.CapRangeFields) {
+		b.KeepRangeWhole()
+	}
 	if err := b.Resolve(); err != nil {
 		return err
 	}
@@ -92,11 +128,14 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 		return taken
 	}
 	def.Owner = callerOf(r).Principal().UserID
+	if !b.HasMeasure() { // roles without a test and a value declare nothing
+		b.Measure = measure.Columns{TimeZone: b.Measure.TimeZone}
+	}
 	def.Complete = func(t *schema.Table) error {
 		if t.ID != 0 {
 			return taken
 		}
-		if err := measure.Check(b.Measure, t); err != nil && b.HasMeasure() {
+		if err := measure.Check(b.Measure, t); err != nil && b.Measure != (measure.Columns{}) {
 			return err
 		}
 		return h.protect(w, r, t)

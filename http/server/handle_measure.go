@@ -26,6 +26,7 @@ func (h measureHandlers) routes() []route {
 			id: "getMeasure", tag: "tables",
 			summary: "Get the columns that hold a table's tests, values, units and reference ranges",
 			rule:    gate.SeesTable, audit: trail.Refusals,
+			params:    []string{"zone_suffices"},
 			request:   noBody(),
 			responses: okJSON[measure.Columns]("the columns"),
 		},
@@ -69,16 +70,27 @@ func visibleMeasure(r *http.Request, snap *catalog.Snapshot, t *schema.Table) *m
 }
 
 func (h measureHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	zoneSuffices := q.flag("zone_suffices")
+	if q.err != nil {
+		return q.err
+	}
+	return h.write(w, r, zoneSuffices)
+}
+
+func (h measureHandlers) write(w http.ResponseWriter, r *http.Request, zoneSuffices bool) error {
 	snap, t, err := tableOf(h.catalog, r)
 	if err != nil {
 		return err
 	}
 
-	c := visibleMeasure(r, snap, t)
-	if c == nil {
-		return measure.ErrUndeclared(snap, t)
+	if c := visibleMeasure(r, snap, t); c != nil {
+		return writeJSON(w, http.StatusOK, c)
 	}
-	return writeJSON(w, http.StatusOK, c)
+	if zone, err := measure.DeclaredZone(snap, t); err == nil && zone != "" && zoneSuffices {
+		return writeJSON(w, http.StatusOK, measure.Columns{TimeZone: zone})
+	}
+	return measure.ErrUndeclared(snap, t)
 }
 
 func (h measureHandlers) put(w http.ResponseWriter, r *http.Request) error {
@@ -94,7 +106,7 @@ func (h measureHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := measure.Declare(r.Context(), conditionOf(r).On(h.catalog), t, c); err != nil {
 		return err
 	}
-	return h.get(w, r)
+	return h.write(w, r, true)
 }
 
 func (h measureHandlers) remove(w http.ResponseWriter, r *http.Request) error {

@@ -104,6 +104,7 @@ func (h uploadHandlers) routes() []route {
 			responses:  okJSON[ingest.Sniffed]("the preview"),
 		},
 		h.blueprintRoute(),
+		h.readingRoute(),
 		{
 			method: "POST", path: "/v1/uploads/{id}/commit", handle: h.commit,
 			id: "commitUpload", tag: "uploads", nodeLocal: relay.Uploads,

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
@@ -30,6 +32,8 @@ type Blueprint struct {
 
 	Withdrawn *Withdrawn `json:"withdrawn,omitempty"` // applies only with a key
 
+	Questions []Question `json:"questions,omitempty"` // what a proposal could not decide
+
 	// These make the table take its own sample.
 	KeepWords     bool `json:"keep_words,omitempty"`     // odd_cells=keep: few of the results are numbers
 	CutSubseconds bool `json:"cut_subseconds,omitempty"` // subseconds=cut
@@ -50,7 +54,13 @@ type Column struct {
 	Type     schema.Type `json:"type"`
 	Unit     string      `json:"unit,omitempty"`
 	OddCells bool        `json:"odd_cells,omitempty"` // it has companions for <0.5 and pending from the start
-	PartOf   string      `json:"part_of,omitempty"`   // the heading whose time of day or sign it holds
+	PartOf   string      `json:"part_of,omitempty"`   // the heading whose time of day, sign or further results it holds
+
+	// A column without a name may fill others, which the file lacks.
+	ReadAs  Use           `json:"read_as,omitempty"`
+	Test    *profile.Test `json:"test,omitempty"`    // for AsTest
+	Spelled string        `json:"spelled,omitempty"` // the heading as the file has it, for AsTest and BesideTest
+	Added   bool          `json:"added,omitempty"`   // the file has no such heading
 
 	// These only explain a proposal.
 	Guess      bool     `json:"guess,omitempty"`      // its heading does not prove its role
@@ -58,9 +68,19 @@ type Column struct {
 	Identifies string   `json:"identifies,omitempty"` // why it is left out
 }
 
+// Use says what becomes of the cells of a column that the table does not get.
+type Use string
+
+// The uses of a column.
+const (
+	AsRange    Use = "range"       // they fill both limits
+	AsTest     Use = "test"        // each is one result
+	BesideTest Use = "beside_test" // each is the unit or a limit of such a result
+)
+
 // Keep makes it a column of its own, as a person has decided.
 func (c *Column) Keep() {
-	*c = Column{Heading: c.Heading, Name: c.Heading, Type: c.Type, Unit: c.Unit, OddCells: c.OddCells}
+	*c = Column{Heading: c.Heading, Name: c.Heading, Type: c.Type, Unit: c.Unit, OddCells: c.OddCells, Added: c.Added}
 }
 
 // Withdrawn names the values of a status that withdraw a result.
@@ -92,9 +112,18 @@ func (b *Blueprint) KeepPartsApart() {
 		c := &b.Columns[i]
 		if whole := b.Column(c.PartOf); whole != nil && c.Name != "" {
 			*c = Column{Heading: c.Heading, Name: c.Heading, Type: schema.TypeVarchar}
-			if whole.Type.IsNumeric() {
+			if whole.Type.IsNumeric() && !meaning.Names(c.Heading, meaning.Value) {
 				c.Name = schema.ComparatorRole.Name(whole.Name)
 			}
+		}
+	}
+}
+
+// KeepRangeWhole stores a range as text, for a cluster that cannot split it yet.
+func (b *Blueprint) KeepRangeWhole() {
+	for i, c := range b.Columns {
+		if c.ReadAs == AsRange && c.Name == "" {
+			b.Columns[i] = Column{Heading: c.Heading, Name: c.Heading, Type: schema.TypeVarchar}
 		}
 	}
 }
@@ -112,6 +141,12 @@ func (b *Blueprint) Column(heading string) *Column {
 // HasMeasure reports whether the table is one of results.
 func (b *Blueprint) HasMeasure() bool { return b.Measure.Test+b.Measure.Value != "" }
 
+// HasZone reports whether the table declares a time zone: it is one of results, or hospitals send it times.
+func (b *Blueprint) HasZone() bool {
+	hasTimes := slices.ContainsFunc(b.Columns, func(c Column) bool { return c.Name != "" && c.Type.Kind == schema.Timestamp })
+	return b.HasMeasure() || hasTimes && (!b.Reference || b.Measure.TimeZone != "")
+}
+
 // Resolve checks the blueprint, and replaces the headings in its roles by the columns' names.
 func (b *Blueprint) Resolve() error {
 	if b.Patient == "" && !b.Unprotected && !b.Reference {
@@ -119,6 +154,7 @@ func (b *Blueprint) Resolve() error {
 			WithHint("choose it, or switch the protection off if the table is not about patients")
 	}
 
+	b.DropUnfilled()
 	for i := range b.Columns {
 		c := &b.Columns[i]
 		if whole := b.Column(c.PartOf); whole != nil && c.Name != "" {
@@ -192,14 +228,19 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 	}
 
 	units := map[string]string{}
-	mapping := profile.Mapping{Columns: profile.ColumnMap{}, Options: map[string]string{}}
+	mapping := profile.Mapping{Columns: profile.ColumnMap{}, Options: map[string]string{}, Tests: b.tests()}
 	// Without a header, fields count by position unless the mapping names them.
 	skipsPositions := slices.ContainsFunc(b.Columns, func(c Column) bool {
 		return c.Name == "" && strings.HasPrefix(c.Heading, "col_")
 	})
 	for _, c := range b.Columns {
-		if c.Name == "" {
+		switch {
+		case c.ReadAs == AsRange:
+			mapping.Columns[c.Heading] = new(dialect.RangeTarget(b.Measure.RefLow, b.Measure.RefHigh))
+		case c.ReadAs == "" && c.Name == "" && !c.Added:
 			mapping.Columns[c.Heading] = nil
+		}
+		if c.Name == "" || c.Added {
 			continue
 		}
 		if c.PartOf != "" { // only fields that the mapping names are merged
@@ -221,7 +262,7 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 			mapping.Options["subseconds"] = "cut"
 		}
 	}
-	if len(mapping.Columns)+len(mapping.Options) > 0 {
+	if len(mapping.Columns)+len(mapping.Options)+len(mapping.Tests) > 0 {
 		docs = append(docs, catalog.Document{Kind: catalog.MappingKind, Body: mapping.Encode()})
 	}
 	if len(units) > 0 {
@@ -248,7 +289,7 @@ func (b *Blueprint) Unfinished(snap *catalog.Snapshot, t *schema.Table) bool {
 	if measure.CheckStored(snap, t) != nil {
 		return false
 	}
-	if _, declared := measure.Of(snap, t); declared || !b.HasMeasure() && len(b.lacking(snap, t)) == 0 {
+	if _, declared := snap.Document(measure.Kind, t.ID, ""); declared || !b.HasZone() && len(b.lacking(snap, t)) == 0 {
 		return false
 	}
 	want, err := tables.New(t.Name)
@@ -268,11 +309,14 @@ func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Ta
 			return err
 		}
 	}
-	if !b.HasMeasure() {
+	if !b.HasZone() {
 		return nil
 	}
 	if err := b.settleZone(ctx, cat); err != nil {
 		return err
+	}
+	if !b.HasMeasure() {
+		return measure.Declare(ctx, cat, t, measure.Columns{TimeZone: b.Measure.TimeZone})
 	}
 	return measure.Declare(ctx, cat, t, b.Measure)
 }

@@ -9,27 +9,36 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Propose returns the blueprint that suits a file. patient is the heading of the patient's number, if a person has
-// chosen it.
-func Propose(file *ingest.Sniffed, patient string) *Blueprint {
+// Propose returns the blueprint that suits a file. chosen has the headings of the roles that a person has decided.
+func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string) *Blueprint {
 	b := &Blueprint{}
 	var headings []string
 	for _, c := range file.Columns {
 		headings = append(headings, c.Name)
 		b.Columns = append(b.Columns, Column{Heading: c.Name, Name: c.Name, Type: c.Type, OddCells: c.OddCells})
 	}
-	if c := b.Column(patient); c != nil {
-		patient = c.Heading
+	declared := map[meaning.Role]string{}
+	for role, heading := range chosen {
+		if c := b.Column(heading); c != nil {
+			declared[role] = c.Heading
+		}
 	}
 	p := proposer{Blueprint: b, file: file, fields: meaning.Fields(headings, file.Rows)}
-	p.roles = meaning.Assign(p.fields, map[meaning.Role]string{meaning.Patient: patient})
+	p.roles = meaning.Assign(p.fields, declared)
 
 	b.Patient = p.roles.Named(meaning.Patient)
-	p.proposeMeasure()
-	p.proposeKey()
-	for i := range b.Columns {
-		p.proposeColumn(i)
+	if tests := p.roles.TestColumns(); tests != nil {
+		p.proposeTests(tests)
+	} else {
+		p.proposeMeasure()
+		p.proposeKey()
 	}
+	for i := range file.Columns {
+		if b.Columns[i].ReadAs == "" {
+			p.proposeColumn(i)
+		}
+	}
+	p.ask()
 	if c := b.Column(b.Measure.Time); c != nil && c.Type.Kind == schema.Date && p.roles.Heading(meaning.Clock) == "" {
 		b.Measure.TimeZone = "UTC" // in another, a day would begin on the one before for those who ask in UTC
 	}
@@ -59,20 +68,30 @@ func (p *proposer) proposeMeasure() {
 	if !found || p.Patient+m.Time+m.Unit == "" { // a code with a number may be any list
 		return
 	}
-	if m.Time != "" && !p.likelyType(p.index(m.Time)).IsTemporal() { // no load could read it
-		m.Time = ""
-	}
 	p.Measure = m
-
-	for role, whole := range map[meaning.Role]string{meaning.Clock: m.Time, meaning.Sign: m.Value} {
-		if part := p.Column(p.roles.Heading(role)); part != nil && whole != "" {
-			part.Name, part.PartOf = whole, whole
-		}
+	p.proposeTime()
+	for _, part := range append(p.roles.ValueParts(), p.roles.Heading(meaning.Sign)) {
+		p.join(part, m.Value)
 	}
+	p.proposeRange()
 	for _, heading := range []string{m.Value, m.RefLow, m.RefHigh} {
 		if i := p.index(heading); i >= 0 && p.Columns[i].Type.IsText() && isMostlyUnreadable(p.filledCells(i)) {
 			p.KeepWords = true
 		}
+	}
+}
+
+func (p *proposer) proposeTime() {
+	p.Measure.Time = p.roles.Heading(meaning.Time)
+	if at := p.index(p.Measure.Time); at >= 0 && !p.likelyType(at).IsTemporal() { // no load could read it
+		p.Measure.Time = ""
+	}
+	p.join(p.roles.Heading(meaning.Clock), p.Measure.Time)
+}
+
+func (p *proposer) join(part, whole string) {
+	if c := p.Column(part); c != nil && whole != "" {
+		c.Name, c.PartOf = whole, whole
 	}
 }
 

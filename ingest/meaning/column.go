@@ -67,6 +67,9 @@ func IsPlaceholder(cell string) bool {
 	return false
 }
 
+// IsUnit reports whether a text looks like a unit of laboratory results.
+func IsUnit(text string) bool { return unitCell.MatchString(text) }
+
 const (
 	clockPattern = `\d\d?:\d\d(:\d\d([.,]\d+)?)?( ?[AaPp][Mm])?`
 	compactDay   = `(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d`
@@ -108,6 +111,8 @@ func (c *column) share(pattern *regexp.Regexp) float64 {
 	}
 	return float64(matches) / float64(max(c.filled, 1))
 }
+
+func (c *column) shareFilled() float64 { return float64(c.filled) / float64(max(len(c.Cells), 1)) }
 
 // mostly tolerates some faulty cells.
 func (c *column) mostly(pattern *regexp.Regexp) bool { return c.share(pattern) > 0.7 }

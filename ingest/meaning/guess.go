@@ -14,41 +14,51 @@ var (
 	longNumberCell  = regexp.MustCompile(`^\d{5,}$`)
 )
 
-// guessByValues fills the open roles with columns whose headings say nothing, and whose values are typical.
+// guessByValues fills the open roles with columns whose values are typical, and has the cells judge the others.
 func (a *Assignment) guessByValues() {
-	a.guess(Time, func(*column) bool { return true })
-	a.defaultTime()
+	a.judgeTime()
 	a.findClock()
-	a.guess(Sign, func(c *column) bool { return c.share(signCell) == 1 })
+	a.guess(Sign, func(c *column) bool { return c.holdsSigns(1) })
 	a.guess(Unit, func(c *column) bool { return c.share(unitCell) > 0.4 })
-	a.guess(Status, func(c *column) bool { return c.mostly(statusCell) })
-	a.guessRange()
+	a.findStatus()
+	a.guess(Range, func(c *column) bool { return 2*len(c.counts) <= c.filled })
+	if a.holders[Range] == nil {
+		a.guessRange()
+	}
 	a.guess(Value, (*column).holdsFractions)
-	a.guess(Test, a.predictsValues)
+	if value := a.holders[Value]; a.basis[Range] >= byValues && (value == nil || !a.holders[Range].encloses(value)) {
+		a.holders[Range] = nil
+	}
+	a.judgeValue()
+	a.judgeTest()
+	a.judgeTestName()
 	a.guess(ResultID, (*column).numbersRows)
 	a.guess(Patient, a.recursLikePatients)
 }
 
+// findStatus follows a column of statuses under any heading. Its words are too special to mean anything else.
+func (a *Assignment) findStatus() {
+	held := a.holders[Status]
+	if a.declared[Status] || held != nil && (held.words.hasAny(aCancellation) || held.share(statusCell) > 0) {
+		return
+	}
+	for _, c := range a.free() {
+		if c.mostly(statusCell) {
+			a.give(Status, c, byValues)
+			return
+		}
+	}
+}
+
 func (a *Assignment) guess(role Role, isTypical func(*column) bool) {
 	isClear := a.choose(role, func(c *column) float64 {
-		mayNameTests := role == Test && (aName | aLabel | aKind).hasAll(c.words.concepts)
-		if (c.words.saysNothing() || mayNameTests) && !c.isBlank() && c.suits(role) && isTypical(c) {
+		if c.words.saysNothing() && !c.isBlank() && c.suits(role) && isTypical(c) {
 			return 1
 		}
 		return 0
 	})
 	if isClear {
 		a.basis[role] = byValues
-	}
-}
-
-// defaultTime dates the results by another event, such as their report, if nothing tells when the samples were taken.
-func (a *Assignment) defaultTime() {
-	for _, c := range a.free() {
-		if a.holders[Time] == nil && !c.isBlank() && c.suits(Time) {
-			a.holders[Time] = c
-			a.basis[Time] = byDefault
-		}
 	}
 }
 
@@ -167,13 +177,4 @@ func (a *Assignment) recursLikePatients(c *column) bool {
 	}
 	returns, patients := a.holders[Time].variants(c)
 	return returns > 0 && patients >= 2*minRows && c.explains(a.holders[Value]) < 0.5
-}
-
-// predictsValues reports whether a column tells the size of the values, as a test does. So does a patient's name beside
-// their weights, but each patient has only one.
-func (a *Assignment) predictsValues(c *column) bool {
-	if patient := a.holders[Patient]; patient != nil && c.singlesOut(patient) {
-		return false
-	}
-	return c.explains(a.holders[Value]) > 0.5
 }

@@ -12,6 +12,7 @@ import (
 type Line struct {
 	Field    int
 	Column   string   // empty if the field is left out, or if a person must choose
+	High     string   // if the field has both limits of a range, the column of the upper one
 	Guess    bool     // the heading does not say so
 	Choices  []string // the columns among which a person must choose
 	Examples []string // of a guess or a choice; see discreetExamples
@@ -42,6 +43,7 @@ func Map(fields []Column, unmatched []int, table *Assignment, unfilled []int) []
 	m.pairByHeading((*heading).isSynonym, false)
 	m.pairByRole()
 	m.addParts()
+	m.addRange()
 	for _, field := range m.unmatched {
 		m.ask(field)
 	}
@@ -135,7 +137,7 @@ func (m *mapper) pairByRole() {
 		if !slices.Contains(m.unmatched, field) || !slices.Contains(m.unfilled, to) || !field.fitsType(to) {
 			continue
 		}
-		if basis != byDefault {
+		if basis != byDefault && m.file.faults[role] == "" {
 			m.pair(field, to, basis != byWords)
 		}
 	}
@@ -158,32 +160,23 @@ func (m *mapper) addParts() {
 		m.pair(sign, value, m.file.basis[Sign] != byWords || sign.isBlank())
 	}
 
-	// Some exports have the numbers in one column, and results such as "negative" in another.
-	for _, field := range slices.Clone(m.unmatched) {
-		if main := m.fieldOf(value); main != nil && field.words.score(Value) >= sureScore {
-			if _, both := field.beside(main); both == 0 {
-				m.pair(field, value, true)
-			}
+	for _, field := range m.file.valueParts {
+		if slices.Contains(m.unmatched, field) && m.fieldOf(value) != nil {
+			m.pair(field, value, true)
 		}
 	}
 }
 
-// beside counts the rows in which a column has a result or a sign that another lacks, and those that both fill.
-func (c *column) beside(other *column) (more, both int) {
-	hasSign := func(cell string) bool { return strings.ContainsAny(cell, "<>≤≥") }
-	for row, cell := range c.Cells {
-		switch {
-		case c.counts[cell] == 0:
-		case other.counts[other.Cells[row]] == 0:
-			more++
-		case hasSign(cell) && !hasSign(other.Cells[row]):
-			more++
-			both++
-		default:
-			both++
-		}
+func (m *mapper) addRange() {
+	field, low, high := m.file.holders[Range], m.table.holders[Low], m.table.holders[High]
+	if !slices.Contains(m.unmatched, field) || !slices.Contains(m.unfilled, low) || !slices.Contains(m.unfilled, high) {
+		return
 	}
-	return more, both
+	m.pair(field, high, false)
+	m.pair(field, low, m.file.basis[Range] != byWords)
+	line := m.lines[field]
+	line.High = high.Heading
+	m.lines[field] = line
 }
 
 // ask lists the columns that a field might be meant for. Without any, the field is left out.
@@ -204,6 +197,10 @@ func (m *mapper) ask(field *column) {
 		}
 	}
 
+	if test := m.table.holders[Test]; m.tellsTestsApart(field, m.fieldOf(test)) {
+		line.Choices = append(line.Choices, test.Heading)
+	}
+
 	// A part that is left out changes what the rest means.
 	time, value := m.table.holders[Time], m.table.holders[Value]
 	namesTime := field.words.hasAny(aTime) && !field.words.hasAny(aBirth)
@@ -217,12 +214,12 @@ func (m *mapper) ask(field *column) {
 			line.Choices = append(line.Choices, time.Heading)
 		}
 	}
-	if value != nil && field.mostly(signCell) {
+	if value != nil && field.holdsSigns(0.7) {
 		line.Choices = append(line.Choices, value.Heading)
 	}
 
 	if main := m.fieldOf(value); main != nil && field.words.score(Value) > 0 {
-		if more, _ := field.beside(main); more > 0 {
+		if more, _ := field.beside(main, m.file.holders[Sign]); more > 0 {
 			line.Choices = append(line.Choices, value.Heading)
 		}
 	}
@@ -232,6 +229,12 @@ func (m *mapper) ask(field *column) {
 		line.Examples = field.discreetExamples(NoRole)
 	}
 	m.lines[field] = line
+}
+
+// tellsTestsApart reports whether a field is a better test than the one that has the column's name, which may be nil.
+func (m *mapper) tellsTestsApart(field, named *column) bool {
+	hasValues := m.file.holders[Value] != nil
+	return named != nil && hasValues && m.file.mayBeTest(field) && m.file.fitOf(field).beats(m.file.fitOf(named))
 }
 
 // outranks reports whether a field suits the patient or the unit better than the one that has the column's name, which

@@ -1,6 +1,9 @@
 package meaning
 
-import "regexp"
+import (
+	"regexp"
+	"slices"
+)
 
 var (
 	mailCell  = regexp.MustCompile(`[\pL\d._+-]+@[\pL\d-]+(\.[\pL\d-]+)+`)
@@ -41,10 +44,12 @@ func (a *Assignment) Identifies(index int, isText bool) string {
 	role := a.roleOf(c)
 	isGuessedNumber := (role == Patient || role == ResultID) && a.Named(role) == ""
 	switch {
-	case role != NoRole && !isGuessedNumber:
+	case role != NoRole && !isGuessedNumber, slices.Contains(a.valueParts, c):
 		return ""
 	case c.words.identifies(), a.isPatientsName(c):
 		return "named like a name, address or phone number"
+	case c.words.score(Patient) > 0 && c.mostly(fullNameCell):
+		return "holds names, addresses or phone numbers"
 	case c.words.score(Patient) > 0:
 		return "a second identifier of the patient"
 	case !isText && (c.holdsDates() || c.holdsFractions()), a.describesTests(c):
@@ -53,6 +58,8 @@ func (a *Assignment) Identifies(index int, isText bool) string {
 		return "holds names, addresses or phone numbers"
 	case patient != nil && c != patient && (isText || c.mostly(longNumberCell)) && c.singlesOut(patient):
 		return "each patient has a value of their own"
+	case patient != nil && role == NoRole && c.numbersPatients(patient):
+		return "a second identifier of the patient"
 	}
 	return ""
 }
@@ -60,7 +67,7 @@ func (a *Assignment) Identifies(index int, isText bool) string {
 // isPatientsName judges a column that is called just "name" by whether it goes with the tests or with the patients.
 func (a *Assignment) isPatientsName(c *column) bool {
 	isBare := c.words.concepts == aName && len(c.words.unknown) == 0
-	return isBare && !a.describesTests(c)
+	return isBare && !c.holdsNumbers() && !a.describesTests(c)
 }
 
 func (a *Assignment) describesTests(c *column) bool {

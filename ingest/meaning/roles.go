@@ -19,6 +19,7 @@ const (
 	SampleID
 	Low
 	High
+	Range // both limits in one cell
 	Time
 	Sign // of the value, in a column of its own
 	Value
@@ -55,6 +56,7 @@ var phrases = [roleCount][]phrase{
 	SampleID: {{aSample | anID, aNumeral, 1}},
 	Low:      {{aLow | aReference, ofLimit, 1}, {aLow, ofLimit, 0.8}, {aFrom | aReference, ofLimit, 0.9}},
 	High:     {{aHigh | aReference, ofLimit, 1}, {aHigh, ofLimit, 0.8}, {aTo | aReference, ofLimit, 0.9}},
+	Range:    {{aReference, ofLimit | aLabel, 0.8}},
 	Time: {
 		{aSampling | aTime, aSample | ofResult | aFrom, 1},
 		{aSampling, aSample | ofResult | aFrom, 1},
@@ -89,8 +91,8 @@ var phrases = [roleCount][]phrase{
 		{aTest, noConcept, 0.6},
 	},
 	Status: {
-		{aStatus | aResult, ofResult | aCode | aFlag, 1},
-		{aStatus, ofResult | aCode | aValue | aReport | anOrder | aSample, 0.9},
+		{aStatus | aResult, ofResult | aCode | aFlag | aName | aLabel, 1},
+		{aStatus, ofResult | aCode | aValue | aReport | anOrder | aSample | aName | aLabel, 0.9},
 		{aCancellation, ofResult | aFlag | aStatus, 0.7},
 	},
 }
@@ -120,9 +122,11 @@ func Names(text string, role Role) bool {
 // suits reports whether the values of a column allow a role.
 func (c *column) suits(role Role) bool {
 	if c.isBlank() {
-		return true
+		return role != Range
 	}
 	switch role {
+	case Range:
+		return c.holdsRanges()
 	case Low, High:
 		return c.holdsNumbers()
 	case Value: // most results may be words
@@ -130,7 +134,7 @@ func (c *column) suits(role Role) bool {
 	case Time:
 		return c.holdsDates() && !c.words.hasAny(aBirth) && !measure.IsPersonalDate(c.Heading)
 	case Sign:
-		return c.mostly(signCell) || c.filled == 0 && c.holdsCodes()
+		return c.holdsSigns(0.7) || c.filled == 0 && c.holdsCodes()
 	case Unit:
 		return c.holdsCodes() && (!c.holdsNumbers() || c.words.hasAny(anID|aCode))
 	case TestName:
@@ -149,6 +153,11 @@ type Assignment struct {
 	columns []*column
 	holders [roleCount]*column
 	basis   [roleCount]basis
+
+	declared   [roleCount]bool
+	rivals     [roleCount][]*column // about as likely as the holder
+	faults     [roleCount]string    // what the cells say against the holder
+	valueParts []*column            // they have results that the Value lacks
 }
 
 // basis says what a role rests on.
@@ -157,6 +166,7 @@ type basis uint8
 const (
 	byWords     basis = iota // which the values bear out, or a declaration
 	bySomeWords              // the heading also has unknown ones
+	byTwin                   // the column that the words name has another form of the same thing
 	byValues
 	byDefault // another column is as likely, or the heading names something similar
 )
@@ -170,7 +180,7 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 	a := &Assignment{columns: columns}
 	for role, text := range declared {
 		if i := slices.IndexFunc(columns, func(c *column) bool { return c.Heading == text }); i >= 0 {
-			a.holders[role] = columns[i]
+			a.holders[role], a.declared[role] = columns[i], true
 		}
 	}
 	for role := Patient; role < roleCount; role++ {
@@ -180,18 +190,36 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 	// Headings that the values contradict prove nothing, and neither do those values.
 	if low, high := a.holders[Low], a.holders[High]; low != nil && high != nil && low.shareAbove(high) > 0.5 {
 		a.basis[Low], a.basis[High] = byDefault, byDefault
+		a.faults[Low] = "most of its numbers are above the upper limit"
 	}
 	if sign := a.holders[Sign]; sign != nil && sign.isBlank() { // an "operator" may be whoever has run the test
 		a.basis[Sign] = max(a.basis[Sign], bySomeWords)
 	}
-	a.matchValueToUnit(declared[Value] == "")
+	a.matchValueToUnit()
+	a.judgePatient()
+
+	// An empty column keeps its role only if no filled one turns up.
+	blank := map[Role]*column{}
+	for _, role := range []Role{Patient, Time, Value, Unit, Test, Low, High} {
+		if c := a.holders[role]; c != nil && c.isBlank() && !a.declared[role] {
+			blank[role], a.holders[role] = c, nil
+		}
+	}
 	a.guessByValues()
+	if a.holders[Low] != nil || a.holders[High] != nil {
+		a.holders[Range] = nil
+	}
+	for role, c := range blank {
+		if a.holders[role] == nil && (a.holders[Range] == nil || role != Low && role != High) {
+			a.holders[role] = c
+		}
+	}
 	return a
 }
 
 // matchValueToUnit handles a file that has each result twice, as it was reported and converted. A value must not get
 // the other one's unit.
-func (a *Assignment) matchValueToUnit(mayChange bool) {
+func (a *Assignment) matchValueToUnit() {
 	value, unit := a.holders[Value], a.holders[Unit]
 	hasOtherUnit := slices.ContainsFunc(a.free(), func(c *column) bool { return c.words.hasAny(aUnit) && c.filled > 0 })
 	if value == nil || unit == nil || !hasOtherUnit {
@@ -206,10 +234,11 @@ func (a *Assignment) matchValueToUnit(mayChange bool) {
 		if !isConverted || goesWithUnit(value) {
 			continue
 		}
-		if mayChange && goesWithUnit(other) {
+		if !a.declared[Value] && goesWithUnit(other) {
 			a.holders[Value], a.basis[Value] = other, byValues
 		} else {
 			a.basis[Unit] = byDefault
+			a.faults[Unit] = "the file has each result in two units, and it may not be that of " + value.Heading
 		}
 		return
 	}
@@ -223,10 +252,14 @@ func (a *Assignment) rate(c *column, role Role) float64 {
 		return 0
 	case c.isBlank():
 		return score / 2
+	case role == Patient && len(c.Cells) > 0:
+		return score * (1 + c.shareFilled()) / 2
+	case role == Status:
+		return score + c.share(statusCell)
 	case role == Test:
 		return score + c.explains(a.holders[Value])/2
 	case role == Value:
-		return score + c.share(numberCell)*float64(c.filled)/float64(max(len(c.Cells), 1))/3
+		return score + c.share(numberCell)*c.shareFilled()/3
 	case role == Unit:
 		return score + c.share(unitCell)
 	case role == Time && (c.Type.Kind == schema.Timestamp || c.share(timedCell) > 0):
@@ -241,17 +274,16 @@ func (a *Assignment) choose(role Role, score func(*column) float64) (isClear boo
 	if a.holders[role] != nil {
 		return false
 	}
-	var best, second float64
+	var best float64
+	points := map[*column]float64{}
 	for _, c := range a.free() {
-		points := score(c)
-		second = max(second, min(points, best))
-		if points > best {
-			best = points
-			a.holders[role] = c
+		if points[c] = score(c); points[c] > best {
+			best, a.holders[role] = points[c], c
 		}
 	}
+	a.rivals[role] = slices.DeleteFunc(a.free(), func(c *column) bool { return points[c] == 0 || best-points[c] > 0.02 })
 
-	isClear = best-second > 0.02
+	isClear = best > 0 && len(a.rivals[role]) == 0
 	switch {
 	case best == 0:
 	case !isClear:
@@ -266,7 +298,7 @@ func (a *Assignment) choose(role Role, score func(*column) float64) (isClear boo
 func (a *Assignment) free() []*column {
 	return slices.DeleteFunc(slices.Clone(a.columns), func(c *column) bool {
 		base, _ := schema.SplitCompanionName(c.Heading)
-		return base != "" || a.roleOf(c) != NoRole
+		return base != "" || a.roleOf(c) != NoRole || slices.Contains(a.valueParts, c)
 	})
 }
 
@@ -282,14 +314,17 @@ func (a *Assignment) Heading(role Role) string {
 
 // Named is Heading, but returns "" if no word of the heading speaks for the role.
 func (a *Assignment) Named(role Role) string {
-	if c := a.holders[role]; c == nil || a.basis[role] != byWords && c.words.score(role) == 0 {
+	if c := a.holders[role]; c == nil || a.basis[role] > byTwin && c.words.score(role) == 0 {
 		return ""
 	}
 	return a.Heading(role)
 }
 
 // IsGuess reports whether the column at an index has a role that a person should check.
-func (a *Assignment) IsGuess(index int) bool { return a.basis[a.roleOf(a.columns[index])] != byWords }
+func (a *Assignment) IsGuess(index int) bool {
+	c := a.columns[index]
+	return a.basis[a.roleOf(c)] != byWords || slices.Contains(a.valueParts, c) && c.words.score(Value) < sureScore
+}
 
 // Measure returns the roles that make up a result, and whether a test and a value are among them.
 func (a *Assignment) Measure() (_ measure.Columns, found bool) {

@@ -78,17 +78,19 @@ var wordsByConcept = map[concepts]string{
 		"wyniku svar tulos",
 	anObservation: "observation obs measurement labevent messung mesure medicion misura meting",
 	aValue: "value values val wert valeur valor valore waarde wartosc varde verdi arvo reading concentration " +
-		"lborres lbstresn nval",
+		"lborres lbstresn nval aval",
 	aTest: "test tests analyte analyt analito analita analyse analys analysis analisis analisi analise parameter " +
 		"parametre parametro parametr param assay exam examen exame esame untersuchung prueba determinacion " +
 		"bepaling onderzoek badanie badania tutkimus component item verfahren investigation lbtest",
-	aTest | aCode: "loinc lbtestcd",
+	aTest | aCode: "loinc lbtestcd paramcd",
 	aUnit: "unit units uom ucum einheit masseinheit unite unites unidad unidades unidade unita udm eenheid " +
-		"jednostka enhet enhed yksikko lborresu lbstresu",
+		"jednostka enhet enhed yksikko lborresu lbstresu avalu",
 	aLow: "low lower lo min minimum minimo minima minimal lln lrl ll unten unter untere unterer ug inf inferior " +
-		"inferieur inferieure inferiore bas basse bajo basso onder laag dolna nedre alaraja lbornrlo lbstnrlo",
+		"inferieur inferieure inferiore bas basse bajo basso onder laag dolna nedre alaraja lbornrlo lbstnrlo " +
+		"anrlo",
 	aHigh: "high higher upper hi max maximum maximo maxima maximal massimo uln ul oben ober obere oberer og sup " +
-		"superior superieur superieure superiore haut haute alto boven hoog gorna ovre ylaraja lbornrhi lbstnrhi",
+		"superior superieur superieure superiore haut haute alto boven hoog gorna ovre ylaraja lbornrhi lbstnrhi " +
+		"anrhi",
 	aReference: "ref reference referenz referencia riferimento rif referentie referens normal normale normaal norm " +
 		"norme norma normy range rango bereich interval intervalle limit limite lim bound borne seuil grenze grenz " +
 		"grens grans granica vr rr",

@@ -152,6 +152,10 @@ func identify(c Columns, t *schema.Table) (columnIDs, error) {
 		return nil, err
 	}
 
+	if IsOnlyZone(c) {
+		return nil, nil
+	}
+
 	ids, roleOf := columnIDs{}, map[int]string{}
 	for _, r := range c.Roles() {
 		i := t.Column(*r.Column)
@@ -181,9 +185,15 @@ func identify(c Columns, t *schema.Table) (columnIDs, error) {
 	return ids, nil
 }
 
-// Declare validates and stores the declaration of a table.
+// IsOnlyZone reports whether a declaration names no column, as that of a table without results does.
+func IsOnlyZone(c Columns) bool { return c.TimeZone != "" && c == Columns{TimeZone: c.TimeZone} }
+
+// Declare validates and stores the declaration of a table. One with only a zone leaves any roles as they are.
 func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns) error {
 	ids, err := identify(c, t)
+	if err == nil && IsOnlyZone(c) {
+		ids, _, err = readDeclaration(cat.Snapshot(), t)
+	}
 	if err != nil {
 		return err
 	}

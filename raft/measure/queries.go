@@ -105,3 +105,10 @@ func Sample(t *schema.Table) Query {
 	rows := min(sampleRows, sampleCells/len(t.Columns))
 	return Query{SQL: fmt.Sprintf("SELECT * FROM %s LIMIT %d", quoteTable(t), rows)}
 }
+
+// PercentWithoutTest gives the share of some of a table's rows whose test is empty.
+func PercentWithoutTest(t *schema.Table, c Columns) Query {
+	const rows = 100_000
+	return Query{SQL: fmt.Sprintf("SELECT 100 * (COUNT(*) - COUNT(test)) DIV GREATEST(COUNT(*), 1) AS percent "+
+		"FROM (SELECT %s AS test FROM %s LIMIT %d) AS r", quote(c.Test), quoteTable(t), rows)}
+}

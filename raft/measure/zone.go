@@ -28,6 +28,12 @@ func ZoneOfFiles(snap *catalog.Snapshot, t *schema.Table) (string, error) {
 	return resolveZone(snap, t, "UTC")
 }
 
+// DeclaredZone returns the Columns.TimeZone of a table, even if it declares no test and value.
+func DeclaredZone(snap Snapshot, t *schema.Table) (string, error) {
+	_, zone, err := readDeclaration(snap, t)
+	return zone, err
+}
+
 // resolveZone returns the zone that a table declares, or else the fallback.
 func resolveZone(snap *catalog.Snapshot, t *schema.Table, fallback string) (string, error) {
 	_, zone, err := readDeclaration(snap, t)

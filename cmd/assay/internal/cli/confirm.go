@@ -9,7 +9,13 @@ import (
 
 // Confirm asks a question, and reports whether the answer is yes.
 func (t Terminal) Confirm(ctx context.Context, question string) (bool, error) {
-	fmt.Fprintf(t.Err, "%s Type yes: ", question)
+	answer, err := t.Ask(ctx, question+" Type yes:")
+	return strings.EqualFold(answer, "yes"), err
+}
+
+// Ask shows a prompt, and returns the line that is typed.
+func (t Terminal) Ask(ctx context.Context, prompt string) (string, error) {
+	fmt.Fprintf(t.Err, "%s ", prompt)
 
 	answer := make(chan string, 1)
 	go func() { // a read cannot be interrupted
@@ -19,8 +25,8 @@ func (t Terminal) Confirm(ctx context.Context, question string) (bool, error) {
 
 	select {
 	case <-ctx.Done():
-		return false, ctx.Err()
+		return "", ctx.Err()
 	case text := <-answer:
-		return strings.EqualFold(text, "yes"), nil
+		return text, nil
 	}
 }

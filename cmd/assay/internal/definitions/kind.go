@@ -67,7 +67,7 @@ func kinds() []kind {
 		{name: "column", hasData: true, showsData: true},
 		{name: "units", required: "table units", blank: blank[units]},
 		{name: "dictionary", required: "table", blank: blank[dictionaryEntry]},
-		{name: "measure", required: "table test value", blank: blank[declaration]},
+		{name: "measure", required: "table", blank: blank[declaration]},
 		{name: "standard", required: "table mapping view", blank: blank[standard], showsData: true},
 		{name: "lifecycle", required: "table", blank: blank[tiers]},
 		{name: "publication", required: "table published", blank: blank[publication]},

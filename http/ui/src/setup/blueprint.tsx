@@ -13,6 +13,7 @@ import { setupText } from "../text/setup";
 import { Checkbox, type Choice, Form, Input, Select } from "../widgets/form";
 import { List } from "../widgets/list";
 import { Notice } from "../widgets/notice";
+import { type Reading, Understood } from "./understood";
 
 interface Planned {
   heading: string;
@@ -20,8 +21,13 @@ interface Planned {
   type: string;
   unit?: string;
   odd_cells?: boolean;
-  /** The heading whose time of day or sign it holds. */
+  /** The heading whose time of day, sign or further results it holds. */
   part_of?: string;
+  /** What becomes of its cells, if it has no name and fills other columns. */
+  read_as?: "range" | "test" | "beside_test";
+  test?: { code?: string; unit?: string };
+  /** The file has no such heading. */
+  added?: boolean;
   guess?: boolean;
   examples?: string[];
   /** Why it is left out. */
@@ -41,7 +47,17 @@ export interface Blueprint {
   load_doubtful?: boolean;
   reject_odd_cells?: boolean;
   withdrawn?: { column: string; values: string[] };
+  /** What is still to be decided. */
+  questions?: Question[];
 }
+
+interface Question {
+  role: "patient" | RoleName;
+  text: string;
+  choices: string[];
+}
+
+type RoleName = (typeof ROLES)[number]["role"];
 
 interface Props {
   /** Names the file and how it is read. What was typed for it survives a reload; it holds no cell. */
@@ -50,6 +66,8 @@ interface Props {
   proposed: Blueprint;
   /** Proposes again, for another column of patients. */
   proposeFor(patient: string): Promise<Blueprint>;
+  /** Applies a plan to the first rows of the file. */
+  read(plan: Blueprint): Promise<Reading>;
   create(name: string, plan: Blueprint): Promise<void>;
 }
 
@@ -58,7 +76,7 @@ interface Editing {
   change(changes: Partial<Blueprint>): void;
 }
 
-export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: Props) {
+export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, create }: Props) {
   const withoutCells = proposed.columns.map((column): Planned => ({ ...column, examples: undefined }));
   const fresh = { draftOf, name, plan: { ...proposed, columns: withoutCells } };
   const [draft, setDraft] = useState(() => {
@@ -69,7 +87,7 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: P
 
   const { plan } = draft;
   const change: Editing["change"] = (changes) => setDraft((old) => ({ ...old, plan: { ...old.plan, ...changes } }));
-  const omitted = plan.columns.filter(({ name }) => !name).map(({ heading }) => heading);
+  const omitted = plan.columns.filter((c) => !c.name && !c.read_as && !c.added).map(({ heading }) => heading);
   const guesses = proposed.columns.filter(({ guess }) => guess);
 
   // What identifies a patient depends on which column has the patients.
@@ -84,7 +102,12 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: P
     [plan.patient],
   );
 
+  const questions = plan.reference ? [] : (plan.questions ?? []).filter((q) => q.role !== "patient" || !plan.unprotected);
+  const joins = plan.columns.map(({ name, part_of }) => [!name, part_of]);
+  const reading = useLoad(() => read(plan), [plan.patient, { ...plan.measure, time_zone: "" }, joins]);
+
   async function submit() {
+    if (questions.length > 0) throw new Error(setupText.answerFirst);
     if (!screening.data) throw screening.error ?? new Error(setupText.stillScreening);
     const columns = plan.columns.map((column) => ({
       ...column,
@@ -94,6 +117,7 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: P
     await create(draft.name.trim(), {
       ...plan,
       columns,
+      questions: undefined,
       ...(plan.reference && { measure: undefined, key: undefined }),
     });
     remember("blueprint", null, sessionStorage);
@@ -115,7 +139,18 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: P
           ))}
         </Notice>
       )}
+      {questions.map((q) => (
+        <Notice key={q.role} tone="warn">
+          <Select
+            label={q.text}
+            value=""
+            choices={[...q.choices, [NONE_OF_THEM, setupText.noneOfThem]]}
+            onChange={(heading) => change(withRole(plan, q.role, heading === NONE_OF_THEM ? "" : heading))}
+          />
+        </Notice>
+      ))}
       <Roles plan={plan} change={change} />
+      {!plan.reference && reading.data && <Understood reading={reading.data} />}
       <Safeguards plan={plan} change={change} />
       {omitted.length > 0 && <p>{setupText.leftOut(omitted)}</p>}
       <Types plan={plan} change={change} />
@@ -136,7 +171,7 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: P
 function withoutIdentifying(plan: Blueprint, proposed: Planned[]): Blueprint {
   const roles = [plan.patient, ...(plan.key ?? []), ...Object.values(plan.measure ?? {})];
   const columns = plan.columns.map((column, i) => {
-    const { identifies } = proposed[i];
+    const identifies = proposed[i]?.identifies;
     const isNew = identifies && !column.identifies && !roles.includes(column.heading);
     return isNew ? { ...column, name: "", identifies } : column;
   });
@@ -164,14 +199,29 @@ function Withdrawal({ plan, change }: Editing) {
   );
 }
 
+/** No heading is blank. */
+const NONE_OF_THEM = " ";
+
+/** Gives a role to a column, and that column a type with room for it. This answers any question about the role. */
+function withRole(plan: Blueprint, role: Question["role"], heading: string): Partial<Blueprint> {
+  const type = ROLES.find((r) => r.role === role)?.roomy ?? "VARCHAR";
+  const columns = plan.columns.map((c) => {
+    const name = (!c.part_of && c.name) || heading;
+    const odd_cells = role === "value" || c.odd_cells;
+    return c.heading === heading ? { ...c, type, name, odd_cells, part_of: undefined, read_as: undefined } : c;
+  });
+  const questions = plan.questions?.filter((q) => q.role !== role);
+  if (role === "patient") return { columns, questions, patient: heading };
+
+  // A column has one role, so the name of a test that becomes the test is no longer its name.
+  const others = Object.entries(plan.measure ?? {}).filter(([key, other]) => key === "time_zone" || other !== heading);
+  return { columns, questions, measure: { ...Object.fromEntries(others), [role]: heading } };
+}
+
 function Roles({ plan, change }: Editing) {
   const headings = plan.columns.map(({ heading }) => heading);
   const choices: Choice[] = [["", measure.none], ...headings];
-  /** A column that gets a role also gets a type with room for it. */
-  const typed = (heading: string, type: string, more = {}) =>
-    plan.columns.map((c) =>
-      c.heading === heading ? { ...c, type, name: (!c.part_of && c.name) || heading, part_of: undefined, ...more } : c,
-    );
+  const hasTimes = plan.columns.some(({ name, type }) => name && type === "TIMESTAMP");
 
   return (
     <fieldset class="stack">
@@ -181,31 +231,26 @@ function Roles({ plan, change }: Editing) {
           label={setupText.patient}
           value={plan.patient ?? ""}
           choices={choices}
-          onChange={(patient) => change({ patient, columns: typed(patient, "VARCHAR") })}
+          onChange={(patient) => change(withRole(plan, "patient", patient))}
         />
         {!plan.reference &&
-          ROLES.map(({ role, roomy }) => (
+          ROLES.map(({ role }) => (
             <Select
               label={measure.roles[role]}
               value={plan.measure?.[role] ?? ""}
               choices={choices}
-              onChange={(heading) =>
-                change({
-                  measure: { ...plan.measure, [role]: heading },
-                  columns: typed(heading, roomy, role === "value" ? { odd_cells: true } : {}),
-                })
-              }
+              onChange={(heading) => change(withRole(plan, role, heading))}
             />
           ))}
       </div>
       {!plan.reference && <KeyFields columns={headings} value={plan.key ?? []} onChange={(key) => change({ key })} />}
       {!plan.reference && !!plan.key?.length && <Withdrawal plan={plan} change={change} />}
-      {!plan.reference && plan.measure?.value && (
+      {!plan.reference && (plan.measure?.value || hasTimes) && (
         <>
           <div class="row">
             <Select
               label={measure.zone}
-              value={plan.measure.time_zone}
+              value={plan.measure?.time_zone}
               choices={zoneChoices()}
               onChange={(time_zone) => change({ measure: { ...plan.measure, time_zone } })}
             />
@@ -242,6 +287,13 @@ function Safeguards({ plan, change }: Editing) {
   );
 }
 
+function remarkOn(c: Planned) {
+  if (c.part_of) return setupText.partOf(c.part_of);
+  if (c.name) return undefined;
+  if (c.read_as === "test") return setupText.resultsOf(c.test?.code ?? c.heading, c.test?.unit);
+  return c.read_as ? setupText.readAs[c.read_as] : c.identifies && setupText.whyLeftOut(c.identifies);
+}
+
 function Types({ plan: { columns }, change }: Editing) {
   const set = (i: number, changes: Partial<Planned>) =>
     change({ columns: columns.with(i, { ...columns[i], ...changes }) });
@@ -251,7 +303,7 @@ function Types({ plan: { columns }, change }: Editing) {
       items={columns}
       step={Infinity}
       columns={[
-        [t.tables.inTheFile, (c) => c.heading],
+        [t.tables.inTheFile, (c) => (c.added ? "" : c.heading)],
         [
           t.tables.nameOrOmit,
           (c, i) => (
@@ -287,11 +339,7 @@ function Types({ plan: { columns }, change }: Editing) {
               />
             ),
         ],
-        [
-          setupText.remarks,
-          (c) =>
-            c.part_of ? setupText.partOf(c.part_of) : !c.name && c.identifies && setupText.whyLeftOut(c.identifies),
-        ],
+        [setupText.remarks, remarkOn],
       ]}
     />
   );

@@ -12,6 +12,7 @@ import { Select } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { Await } from "../widgets/notice";
 import { type Blueprint, BlueprintForm } from "./blueprint";
+import type { Reading } from "./understood";
 
 export function NewTableScreen() {
   return (
@@ -85,6 +86,7 @@ function Proposal({ id, prefix, name }: { id: string; prefix: string; name: stri
               name={name}
               proposed={plan}
               proposeFor={propose}
+              read={(body) => call<Reading>("POST", v1`/uploads/${id}/reading`, { params: options, body })}
               create={create}
             />
           )}

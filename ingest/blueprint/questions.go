@@ -1,0 +1,68 @@
+package blueprint
+
+import (
+	"fmt"
+
+	"github.com/assaydb/assay/ingest/meaning"
+)
+
+// Question asks which column has a role. The blueprint has the first choice, or else none.
+type Question struct {
+	Role    string   `json:"role"` // patient, or a member of the measure
+	Text    string   `json:"text"`
+	Choices []string `json:"choices"` // headings
+}
+
+// Roles has the roles that a person can choose, by their names in a blueprint.
+func Roles() map[string]meaning.Role {
+	return map[string]meaning.Role{
+		"patient": meaning.Patient, "time": meaning.Time, "test": meaning.Test, "name": meaning.TestName,
+		"value": meaning.Value, "unit": meaning.Unit, "ref_low": meaning.Low, "ref_high": meaning.High,
+	}
+}
+
+func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) {
+	what := map[meaning.Role]string{
+		meaning.Patient: "the patient's number", meaning.Time: "the time of sampling", meaning.Test: "the test",
+		meaning.Value: "the result", meaning.Unit: "the result's unit", meaning.Low: "the lower reference limit",
+		meaning.High: "the upper reference limit",
+	}
+	for name, named := range Roles() {
+		if named == role && len(choices) > 0 {
+			p.Questions = append(p.Questions, Question{name, fmt.Sprintf("Which column has %s? %s", what[role], why), choices})
+		}
+	}
+}
+
+// ask adds a question wherever two columns are close, or none fits.
+func (p *proposer) ask() {
+	if p.Patient == "" {
+		p.addQuestion(meaning.Patient, "No heading says so.", p.roles.Candidates(meaning.Patient))
+	}
+	for _, doubt := range p.roles.Doubts() {
+		switch isProposed := p.hasRole(doubt.Choices[0]); {
+		case !isProposed:
+		case doubt.Fault == "":
+			p.addQuestion(doubt.Role, "These fit about equally well.", doubt.Choices)
+		default:
+			choices := doubt.Choices
+			for _, other := range p.roles.Candidates(doubt.Role) {
+				if other != choices[0] {
+					choices = append(choices[:len(choices):len(choices)], other)
+				}
+			}
+			p.addQuestion(doubt.Role, fmt.Sprintf("%s is doubtful: %s.", choices[0], doubt.Fault), choices)
+		}
+	}
+
+	// A list of patients has neither a test nor a value, and is asked about neither.
+	hasTest, hasValue := p.roles.Heading(meaning.Test) != "", p.roles.Heading(meaning.Value) != ""
+	const without = "Without one, the table gets no checks per test and no standard units."
+	switch {
+	case p.HasMeasure() || p.Patient == "" && p.roles.Heading(meaning.Time) == "":
+	case hasValue && !hasTest:
+		p.addQuestion(meaning.Test, without, p.roles.Candidates(meaning.Test))
+	case hasTest && !hasValue:
+		p.addQuestion(meaning.Value, without, p.roles.Candidates(meaning.Value))
+	}
+}

@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"maps"
@@ -31,9 +32,9 @@ var fhirFields = []struct {
 		"valueQuantity.value", "valueInteger", "valueString", "valueBoolean", "valueCodeableConcept.text",
 		"valueCodeableConcept.coding[0].display", "valueCodeableConcept.coding[0].code",
 	}},
-	{"unit", meaning.Unit, []string{"valueQuantity.unit", "valueQuantity.code"}},
-	{"ref_low", meaning.Low, []string{"referenceRange[0].low.value"}},
-	{"ref_high", meaning.High, []string{"referenceRange[0].high.value"}},
+	{"unit", meaning.Unit, []string{fhirUnit, fhirUnitCode}},
+	{"ref_low", meaning.Low, nil}, // see limitsOf
+	{"ref_high", meaning.High, nil},
 	{"status", meaning.Status, []string{"status"}},
 }
 
@@ -43,7 +44,24 @@ const (
 	fhirReference   = "subject.reference"
 	fhirSubjectType = "subject.type"
 	fhirComparator  = "valueQuantity.comparator"
+
+	fhirUnit           = "valueQuantity.unit"
+	fhirUnitSystem     = "valueQuantity.system"
+	fhirUnitCode       = "valueQuantity.code"
+	fhirReferenceRange = "referenceRange"
+
+	// These two can change the meaning of all other members, as by negating them. R4 forbids a reader to ignore one
+	// that it does not know, and Assay knows none.
+	fhirModifierExtension = "modifierExtension"
+	fhirImplicitRules     = "implicitRules"
+	fhirUnknownModifier   = "the line has a modifierExtension or implicitRules, which may change what it means"
 )
+
+// isPresent reports whether a member has content. Some writers give an absent one as null or as an empty list.
+func isPresent(member []byte) bool {
+	content := bytes.Trim(member, "[] \t\"")
+	return len(content) > 0 && string(content) != "null"
+}
 
 // fhirUnread has the results that do not fit into one cell.
 var fhirUnread = []string{
@@ -97,17 +115,26 @@ type fhirScanner struct {
 	places map[string]int // of each path among the fields of a line
 	unread csvscan.Occurrences
 
+	unranged        csvscan.Occurrences    // the lines whose reference ranges were all left out
+	knownRanges     map[string]*fhirRanges // by their text
+	knownRangeBytes int
+
 	subjects *FHIRSubjects
 }
 
 func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
-	names := append([]string{fhirType, fhirSubjectType, fhirComparator}, fhirUnread...)
+	names := append([]string{
+		fhirType, fhirSubjectType, fhirComparator, fhirUnitSystem, fhirReferenceRange, fhirModifierExtension,
+		fhirImplicitRules,
+	}, fhirUnread...)
 	for _, field := range fhirFields {
 		names = append(names, field.paths...)
 	}
 	slices.Sort(names)
 
-	s := &fhirScanner{file: f, places: map[string]int{}, subjects: newFHIRSubjects()}
+	s := &fhirScanner{
+		file: f, places: map[string]int{}, knownRanges: map[string]*fhirRanges{}, subjects: newFHIRSubjects(),
+	}
 	cfg := jsonscan.Config{
 		LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Point: f.Dialect.Decimal[0],
 		Nested: func(string) jsonscan.Nesting { return jsonscan.Accept },
@@ -152,6 +179,13 @@ func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault str
 	if string(ch.Bytes(first(fhirType))) != "Observation" {
 		return "the line is not a FHIR Observation"
 	}
+	if isPresent(ch.Bytes(first(fhirModifierExtension))) || isPresent(ch.Bytes(first(fhirImplicitRules))) {
+		return fhirUnknownModifier
+	}
+	limits, fault := s.limitsOf(ch, rec)
+	if fault != "" {
+		return fault
+	}
 	patient, fault := s.patientOf(ch, rec, first(fhirReference), string(ch.Bytes(first(fhirSubjectType))))
 	if fault != "" {
 		return fault
@@ -164,7 +198,12 @@ func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault str
 	cells := make([]csvscan.Field, len(fhirFields))
 	for i, field := range fhirFields {
 		cells[i] = first(field.paths...)
-		if field.role == meaning.Value {
+		switch field.role {
+		case meaning.Low:
+			cells[i] = limits[0]
+		case meaning.High:
+			cells[i] = limits[1]
+		case meaning.Value:
 			var ok bool
 			if cells[i], ok = s.file.mergeCells(ch, cells[i], first(fhirComparator)); !ok {
 				return "the comparator is none of <, <=, >= and >"
@@ -175,10 +214,24 @@ func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault str
 	return ""
 }
 
-func (s *fhirScanner) warnings() []string {
-	if s.unread.Count == 0 {
-		return nil
+func (s *fhirScanner) warnings() (all []string) {
+	if s.unread.Count > 0 {
+		all = append(all, fmt.Sprintf("components, ranges, ratios and times are not read as values, which concerns "+
+			"%s; to load them, name their paths in a mapping", plural.Count(s.unread.Count, "Observation")))
 	}
-	return []string{fmt.Sprintf("components, ranges, ratios and times are not read as values, which concerns %s; "+
-		"to load them, name their paths in a mapping", plural.Count(s.unread.Count, "Observation"))}
+	if s.unranged.Count > 0 && s.storesLimits() {
+		all = append(all, fmt.Sprintf("line %d: no reference range is stored for %s without exactly one normal range "+
+			"in the result's unit; export only the range that applies to the patient",
+			s.unranged.Line, plural.Count(s.unranged.Count, "Observation")))
+	}
+	return all
+}
+
+func (s *fhirScanner) storesLimits() bool {
+	for i, field := range fhirFields {
+		if isLimit := field.role == meaning.Low || field.role == meaning.High; isLimit && !s.file.Ignores(i) {
+			return true
+		}
+	}
+	return false
 }

@@ -90,6 +90,8 @@ type containedResources struct {
 	Contained []struct {
 		ResourceType, ID string
 		Identifier       json.RawMessage // a list in a Patient, but not in every resource
+
+		ModifierExtension, ImplicitRules json.RawMessage
 	}
 }
 
@@ -107,6 +109,9 @@ func (s *fhirScanner) containedPatient(line []byte, reference string) (patient, 
 		}
 		if resource.ResourceType != "Patient" {
 			return "", "the subject is not a patient"
+		}
+		if isPresent(resource.ModifierExtension) || isPresent(resource.ImplicitRules) {
+			return "", fhirUnknownModifier
 		}
 		var identifiers []struct{ System, Value string }
 		if resource.Identifier != nil && json.Unmarshal(resource.Identifier, &identifiers) != nil {

@@ -43,6 +43,7 @@ type conversion struct {
 	// These are for a table with a key.
 	unshelved *supersede.Spool       // the rows, until their keys are compared
 	erased    *supersede.ErasedLines // the lines that were left out; may be nil
+	generated *keyGenerator          // nil unless the file lacks a column of the key
 	keys      *keys.FileComparison   // during an attempt to commit
 	moves     keys.Outcome           // of the same attempt
 
@@ -165,13 +166,16 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	if ld.amended != nil {
 		c.corrections = reject.NewCorrections(file, target.Table, plan, ld.amended.RejectedLines())
 	}
-	if c.repeats = ld.sampleForRepeats(target); target.Table.HasKey() {
+	if err := c.resolveMissingKey(); err != nil {
+		return nil, err
+	}
+	if c.repeats = c.sampleForRepeats(); target.Table.HasKey() {
 		c.unshelved = supersede.NewSpool(ld.loader.cfg.TempDir, target.Table)
 	}
 	if c.intake.Screen != nil {
 		c.erased = supersede.NewErasedLines(ld.loader.cfg.TempDir, target.Table)
 	}
-	return c, c.checkKeyColumns()
+	return c, nil
 }
 
 // beginDraft creates the draft and, if other nodes can contribute to it, their coordinator.
@@ -280,6 +284,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		c.constants.fill(chunk.Result)
+		c.generated.fill(chunk.Result)
 		if err := c.sources.verify(chunk.Result.Batch); err != nil {
 			return nil, err
 		}

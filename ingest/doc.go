@@ -6,7 +6,7 @@
 //	inspect.go      examine the cells, and choose the types     infer
 //	conversion.go   convert the records, and fill a draft       rows, convert, reject; write
 //	validate.go     count the rejects, and spot a duplicate     slots
-//	key_load.go     compare the keys, if the table has one      keys
+//	key_load.go     compare the keys, if the table has one      keys; key_generate.go if the file has none
 //	receipt.go      describe the file                           receipt
 //	judge.go        compare it with its source's past           check
 //	commit.go       seal, replicate, and commit or hold it      write, txn

@@ -39,7 +39,7 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 		before, err := ld.writer.Receipts().Read(ctx, d)
 		same := d.Removed == 0 && d.RecordsIn == c.reader.Counts.Records // all there is to compare if it is lost
 		if err == nil {
-			same = sameRows(before, c.receipt()) || ld.restatesLayout(c.file, d, before)
+			same = c.hasRowsOf(before) || ld.restatesLayout(c.file, d, before)
 		} else if !loss.Confirmed(err) {
 			return err
 		}

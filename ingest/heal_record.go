@@ -31,7 +31,7 @@ func (c *conversion) checkHealingOptions(ctx context.Context) error {
 	before, err := ld.writer.Receipts().Decode(ctx, ld.heals)
 	switch {
 	case err == nil && before.Dialect.TimeZone == now.TimeZone && slices.Equal(before.Dialect.Null, now.Null):
-	case err == nil && sameRows(before, c.receipt()):
+	case err == nil && c.hasRowsOf(before):
 	case err == nil && ld.healsByRecord() && !ld.req.Spool:
 		return errs.New(errs.Conflict, "lost-and-changed",
 			"delivery %s is lost, and its source's options have changed since it was loaded", ld.heals.ID).

@@ -63,7 +63,7 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 		part.rehearsed = file.AsRehearsed(r)
 	}
 
-	file.WarnOfLosses(ctx, checks, c.replacedDeliveries(snap), r)
+	c.warnOfLosses(ctx, file, checks, c.replacedDeliveries(snap), r)
 	file.WarnOfRoles(r)
 	c.warnOfRepeats(ctx, snap, r)
 	reusedKeys := c.describeResults(r)

@@ -21,19 +21,6 @@ import (
 // A load into a table with a key converts into a spool. Only when its turn has come does it compare the keys with
 // those of its source, write each row to its shelf, and write new versions of the deliveries that lose or regain rows.
 
-// checkKeyColumns refuses a file all of whose rows would be rejected.
-func (c *conversion) checkKeyColumns() error {
-	t := c.target.Table
-	for _, at := range t.KeyOrdinals() {
-		if _, filled := c.constants[at]; !filled && c.target.Fields[at] < 0 {
-			return errs.New(errs.Meaning, "missing-key", "the file has no column %q, which the key of table %q needs",
-				t.Columns[at].Name, t.Name).
-				WithHint("if it has another heading, name that with columns=HEADING:%s", t.Columns[at].Name)
-		}
-	}
-	return nil
-}
-
 // screen passes a chunk through the intake, and keeps the keys of the lines that it leaves out.
 func (c *conversion) screen(chunk *convert.Result) error {
 	lines, kept := chunk.Batch, c.totals.Rows
@@ -109,7 +96,7 @@ func (c *conversion) checkWideKey() error {
 
 // adviseOnDates takes the warning about rows outside the period. Known results keep their dates, and need none.
 func (c *conversion) adviseOnDates(outside *slots.Outside, warning string) string {
-	if c.keys == nil || warning == "" || outside.Rows == outside.Dated {
+	if c.keys == nil || c.generated != nil || warning == "" || outside.Rows == outside.Dated {
 		return warning
 	}
 	unknown := max(outside.Rows-(c.totals.Rows-c.keys.New), 0)

@@ -18,8 +18,8 @@ import (
 const maxRepeatDeliveries = 13
 
 // sampleForRepeats returns nil unless the file could repeat results of its source without a key noticing it.
-func (ld *load) sampleForRepeats(target *infer.Target) *supersede.Sample {
-	t := target.Table
+func (c *conversion) sampleForRepeats() *supersede.Sample {
+	ld, target, t := c.ld, c.target, c.target.Table
 	_, offline := ld.loader.cfg.Store.(noStore)
 	if t.HasKey() && ld.columnsOfResult(target) == nil {
 		return nil
@@ -27,7 +27,11 @@ func (ld *load) sampleForRepeats(target *infer.Target) *supersede.Sample {
 	if t.Reference || target.Version == 0 || !ld.req.named() || !ld.req.Amends.IsZero() || offline {
 		return nil
 	}
-	return supersede.NewSample(t, target.Fields, ld.req.Period)
+	fields := slices.Clone(target.Fields)
+	if c.generated != nil {
+		fields[c.generated.column] = c.file.Width // sampled as if it were one more field
+	}
+	return supersede.NewSample(t, fields, ld.req.Period)
 }
 
 // columnsOfResult returns the ordinals of the patient, time, test and value, by which a result is recognized under
@@ -83,7 +87,11 @@ func (c *conversion) warnOfRenumbered(ctx context.Context, req supersede.Request
 	if err != nil {
 		c.ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", c.ld.id, "error", err)
 	}
-	if n > 0 {
+	if n > 0 && c.generated != nil {
+		r.Warn("this file repeats at least %s of the source's other files, with the same patient, time, test and "+
+			"value, and each counts twice; a source without keys must send each result in one file only",
+			plural.Count(n, "result"))
+	} else if n > 0 {
 		r.Warn("this file repeats at least %s of the source's other files under a new key (%s), with the same "+
 			"patient, time, test and value, and each counts twice; export them with their earlier numbers",
 			plural.Count(n, "result"), strings.Join(c.target.Table.KeyNames(), ", "))

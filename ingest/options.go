@@ -34,6 +34,7 @@ type Options struct {
 	Columns      profile.ColumnMap // overrides the source's mapping
 	SourceColumn string            // a column to fill with Request.Source
 	PeriodColumn string            // a column to fill with Request.Period
+	MissingKey   string            // refuse or generate; empty for what the source's record says
 
 	mapping string // the applied column mapping, which is part of the content's identity
 }
@@ -115,13 +116,14 @@ func ParseOptions(get func(name string) string) (Options, error) {
 		Sheet:        get("sheet"),
 		SourceColumn: get("source_column"),
 		PeriodColumn: get("period_column"),
+		MissingKey:   get(profile.MissingKey),
 	}
 	var err error
 	if o.Columns, err = profile.ParseColumnMap(get("columns")); err != nil {
 		return o, err
 	}
 
-	for _, name := range []string{"exports", "types", "on_bad_row"} {
+	for _, name := range []string{"exports", "types", "on_bad_row", profile.MissingKey} {
 		if err := loadoption.Check(name, get(name)); err != nil {
 			return o, err
 		}
@@ -216,6 +218,7 @@ func (o *Options) fillFrom(defaults *Options) {
 	o.Member, o.Sheet = cmp.Or(o.Member, defaults.Member), cmp.Or(o.Sheet, defaults.Sheet)
 	o.SourceColumn = cmp.Or(o.SourceColumn, defaults.SourceColumn)
 	o.PeriodColumn = cmp.Or(o.PeriodColumn, defaults.PeriodColumn)
+	o.MissingKey = cmp.Or(o.MissingKey, defaults.MissingKey)
 	o.TextTypes = o.TextTypes || defaults.TextTypes
 	if o.BadRow == RejectRow {
 		o.BadRow = defaults.BadRow

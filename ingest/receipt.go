@@ -55,6 +55,7 @@ func (c *conversion) receipt() *Receipt {
 		r.Record.PaddedTo = c.roles.PaddedTo()
 	}
 	c.addWarnings(r)
+	c.describeGeneratedKeys(r)
 	c.ld.memory.Remark(r, &c.ld.input, c.ld.heals != nil)
 	c.warnOfMissingResults(r)
 	c.warnOfOtherUnits(r)

@@ -82,10 +82,10 @@ func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) erro
 	if warning != "" {
 		c.target.Warnings = append(c.target.Warnings, warning)
 	}
-	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" && !table.HasKey() {
+	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" && !c.recognizesResults() {
 		c.target.Warnings = append(c.target.Warnings, overlap)
 	}
-	if req.named() || req.Mode == ModeAppend || table.HasKey() || snap.Totals(table.ID).Rows == 0 {
+	if req.named() || req.Mode == ModeAppend || c.recognizesResults() || snap.Totals(table.ID).Rows == 0 {
 		return err
 	}
 

@@ -63,8 +63,11 @@ func (t *Target) match(file *dialect.File) (extra []int, err error) {
 		return nil, e.WithHint("name the columns in the first line, or declare header=0 if it has none")
 	}
 
+	key := t.Table.KeyOrdinals()
 	for i, f := range t.Fields {
-		if c := t.Table.Columns[i]; f < 0 {
+		c := t.Table.Columns[i]
+		isNeverNull := c.Default == "" && slices.Contains(key, i) // the load fills it, or refuses the file
+		if f < 0 && !isNeverNull {
 			t.remark(convert.Unusual,
 				fmt.Sprintf("the file has no column %q: it is %s in every row", c.Name, cmp.Or(c.Default, "NULL")))
 		}

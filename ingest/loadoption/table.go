@@ -87,6 +87,12 @@ var table = []Option{
 		Name: "period_column", Group: Columns, Example: "month",
 		Meaning: "a column to fill with the period; a DATE gets its first day",
 	},
+	{
+		Name: "missing_key", Group: Columns, Values: []string{"refuse", "generate"},
+		Default: "as the source's record says, or else refuse",
+		Meaning: "whether a file without the table's result numbers is refused, or each row gets a key of its own, " +
+			"which no later file can amend; it is remembered",
+	},
 
 	{
 		Name: "format", Group: Layout, Values: []string{"csv", "jsonl", "parquet", "xlsx", "zip"},

@@ -68,9 +68,10 @@ func (e *RecordEdit) checkOptions(before SourceRecord, checkValues OptionCheck) 
 	mapped := cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
 	for name, value := range e.Options {
 		isNotation := name == "thousands" && value != "" && !strings.EqualFold(value, "none")
-		if isNotation || !isRecorded(name) {
+		if isNotation || !isRecorded(name) && name != MissingKey {
 			return errs.New(errs.Invalid, "bad-source-record", "a record cannot hold the option %q", name).
-				WithHint("it applies %s=none; numbers and dates go under notation", strings.Join(recalledOptions, ", "))
+				WithHint("it applies %s, %s=none; numbers and dates go under notation",
+					MissingKey, strings.Join(recalledOptions, ", "))
 		}
 		if value != before.Options[name] && mapped[name] != "" && value != mapped[name] {
 			return errOverruled(name, mapped[name])

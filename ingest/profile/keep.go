@@ -59,7 +59,7 @@ func (rs Records) saveRecordDocument(
 func lasting(h receipt.Habits) receipt.Habits {
 	h = receipt.Habits{Options: maps.Clone(h.Options), Notation: maps.Clone(h.Notation)}
 	maps.DeleteFunc(h.Options, func(name, _ string) bool {
-		return name == "sheet" || !slices.Contains(recalledOptions, name)
+		return name == "sheet" || !slices.Contains(recalledOptions, name) && name != MissingKey
 	})
 	maps.DeleteFunc(h.Notation, func(_ string, n receipt.Notation) bool {
 		return n == receipt.Notation{Decimal: ".", Basis: n.Basis} && n.Basis != receipt.BasisDeclared

@@ -73,7 +73,7 @@ type Receipt struct {
 	Deleted      int64                 `json:"deleted,omitempty"`       // by later statements and erasures
 	Excluded     int64                 `json:"excluded,omitempty"`      // records of erased people
 	Changes      []Change              `json:"changes,omitempty"`       // later statements, oldest first
-	Mapping      map[string]string     `json:"mapping,omitempty"`       // columns=, source_column= and period_column=
+	Mapping      map[string]string     `json:"mapping,omitempty"`       // the options that fill columns
 	Fixed        []string              `json:"fixed,omitempty"`         // what a table's first load decided
 	Warnings     []string              `json:"warnings"`                // values or rows may be wrong
 	Notes        []string              `json:"notes,omitempty"`         // how the file was read

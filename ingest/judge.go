@@ -20,7 +20,7 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	f := &check.File{
 		Table: table, Period: req.Period, SHA256: ld.sha, Zone: c.config.Plan.Rules.Zone,
 		Totals: c.totals, Sample: &c.sample, Tests: c.tests, Roles: c.roles,
-		Record: ld.memory.Record, Approvals: &check.Approvals{Given: ld.memory.Record.Usual},
+		Record: ld.memory.Record, Approvals: c.approvals(),
 		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
 		MayApprove: ld.sender.CanSource(access.Approve, table, req.Source) == nil,
 		Snapshot:   snap, Receipts: ld.writer.Receipts(), Logger: ld.loader.cfg.Logger,
@@ -32,12 +32,22 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	if req.part != nil {
 		f.Rehearsed = req.part.after
 	}
-	if f.Rolling { // its months are approved together, and only the record of the last one is read
-		req.part.survey.approvals = cmp.Or(req.part.survey.approvals, f.Approvals)
-		f.Approvals = req.part.survey.approvals
+	if f.Rolling {
 		f.EndsExport = req.part.export == calendar.Canonical(req.Period)
 	}
 	return f
+}
+
+// approvals returns what a steward has approved for the source.
+func (c *conversion) approvals() *check.Approvals {
+	own := &check.Approvals{Given: c.ld.memory.Record.Usual}
+	if !c.ld.req.isRolling() {
+		return own
+	}
+	// An export's months are approved together, and only the record of the last one is read.
+	survey := c.ld.req.part.survey
+	survey.approvals = cmp.Or(survey.approvals, own)
+	return survey.approvals
 }
 
 // judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
@@ -50,6 +60,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 
 	c.tests = c.totals.Tests.Summary()
 	file := c.fileToCheck(snap)
+	if checks.HoldWarnings && !file.Corrects { // corrected lines are no sample of their file
+		c.judgeShares(r, file.Approvals)
+	}
 	r.Comparison = file.Compare(ctx, checks, r)
 	if file.Rolling {
 		// When an export's months are loaded again to be held together, they no longer see one another.
@@ -64,7 +77,7 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 	}
 
 	file.WarnOfLosses(ctx, checks, c.replacedDeliveries(snap), r)
-	file.WarnOfRoles(r)
+	file.WarnOfRoles(checks, r)
 	c.warnOfRepeats(ctx, snap, r)
 	reusedKeys := c.describeResults(r)
 	c.warnOfSharedKeys(file, r)

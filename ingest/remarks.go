@@ -10,6 +10,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
 )
 
@@ -48,6 +49,71 @@ func (c *conversion) sortRemarks(r *Receipt) {
 		usual = append(usual, older...)
 		r.Record.Usual = usual[:min(len(usual), maxUsual)]
 	}
+}
+
+// judgeShares sorts the unusual remarks that count cells or records once more, by how much of the file they affect. The
+// approval of one odd cell must not excuse a thousand.
+func (c *conversion) judgeShares(r *Receipt, approvals *check.Approvals) {
+	for _, text := range slices.Concat(r.Warnings, r.Notes) {
+		weight, weighed := c.target.Weights[text]
+		now := remarkShare(text, r)
+		if !weighed || weight != convert.Unusual || now.Count == 0 {
+			continue
+		}
+
+		key, isNote := remarkKey(text), slices.Contains(r.Notes, text)
+		// A remark has no approved share if it became usual under release 0.5, or before the table held warnings.
+		isCovered := isNote && !approvals.HasShare(key) && c.shareInPreviousFile(key).Covers(now)
+		isCovered = isCovered || approvals.CoverShare(key, now)
+
+		isThis := func(other string) bool { return other == text }
+		switch {
+		case isNote && !isCovered:
+			r.Notes = slices.DeleteFunc(r.Notes, isThis)
+			r.Warn("%s; that is a larger share of the file than was approved for this source", text)
+		case !isNote && isCovered:
+			r.Warnings = slices.DeleteFunc(r.Warnings, isThis)
+			r.Notes = append(r.Notes, text)
+		}
+	}
+}
+
+// shareInPreviousFile returns how much of the source's last file a kind of remark affected.
+func (c *conversion) shareInPreviousFile(key string) check.Share {
+	if previous := c.ld.memory.Previous; previous != nil {
+		for _, text := range slices.Concat(previous.Warnings, previous.Notes) {
+			if remarkKey(text) == key {
+				return remarkShare(text, previous)
+			}
+		}
+	}
+	return check.Share{}
+}
+
+var (
+	// remarkAside matches the parts of a remark whose numbers count nothing: quotations, lines and advice.
+	remarkAside = regexp.MustCompile(`"([^"\\]|\\.)*"|\blines? \d+|;.*`)
+	// remarkAmount matches "29 cells" and "3 short records". Skipped lines have no data, and so do not count.
+	remarkAmount = regexp.MustCompile(`\b(\d+) (\w+ )?(cell|number|value|formula|record|row|place)s?\b`)
+)
+
+// remarkShare returns how much of r's file a remark is about. It is zero for a remark on a whole column or file.
+func remarkShare(text string, r *Receipt) check.Share {
+	match := remarkAmount.FindStringSubmatch(remarkAside.ReplaceAllString(text, ""))
+	if match == nil {
+		return check.Share{}
+	}
+	count, _ := strconv.ParseInt(match[1], 10, 64) // it is all digits
+	if r.Cut == nil {
+		return check.Share{Count: count, Rows: r.RecordsIn}
+	}
+
+	// Each part of a split file has the remarks of the whole, whose size is known in lines.
+	recordsPerLine := int64(1)
+	if r.WideLines > 0 {
+		recordsPerLine = max(r.RecordsIn/r.WideLines, 1)
+	}
+	return check.Share{Count: count, Rows: r.Cut.Records * recordsPerLine}
 }
 
 var (

@@ -22,16 +22,22 @@ type Approvals struct {
 func (a *Approvals) Cover(findings ...string) bool {
 	covered := true
 	for _, finding := range findings {
-		key := strconv.FormatUint(xxh3.HashString("approved "+finding)>>24, 36)
-		if slices.Contains(a.Given, key) {
-			continue
-		}
-		covered = false
-		if !slices.Contains(a.Asked, key) {
-			a.Asked = append(a.Asked, key)
+		if key := approvalKey(finding); !slices.Contains(a.Given, key) {
+			covered = false
+			a.ask(key)
 		}
 	}
 	return covered
+}
+
+func approvalKey(finding string) string {
+	return strconv.FormatUint(xxh3.HashString("approved "+finding)>>24, 36)
+}
+
+func (a *Approvals) ask(entry string) {
+	if !slices.Contains(a.Asked, entry) {
+		a.Asked = append(a.Asked, entry)
+	}
 }
 
 // IsNews reports whether some faulty rows call for a warning. A rolling export repeats its faults, and they need no

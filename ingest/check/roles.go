@@ -25,14 +25,18 @@ type Roles struct {
 	lines   lineIndex
 	rows    int64
 
-	test, value, time, low, high int   // ordinals, or -1
-	horizon                      int64 // the latest value of the time that is not in the future
+	patient, test, value, time, low, high int // ordinals, or -1
+
+	earliest int64 // the first value of the time that is plausible
+	horizon  int64 // the latest value of the time that is not in the future
 
 	ranges         int64 // rows with both limits
 	inverted       rowSet
 	invertedRanges map[string]bool // with their tests; up to maxSubjects
 	future         rowSet
+	ancient        rowSet
 
+	required    []*required
 	identifiers []*identifiers
 	cells       cellChecks
 }
@@ -95,7 +99,14 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 	r := &Roles{
 		columns: m, table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
 		test: t.Column(m.Test), value: t.Column(m.Value), time: t.Column(m.Time),
-		low: t.Column(m.RefLow), high: t.Column(m.RefHigh),
+		low: t.Column(m.RefLow), high: t.Column(m.RefHigh), patient: -1,
+	}
+	if t.HasSubject() {
+		r.patient = t.ColumnByID(t.Subject.Column)
+	}
+	r.required = r.requiredColumns(fields)
+	if r.time >= 0 {
+		r.earliest = earliestTime(t.Columns[r.time].Type)
 	}
 	r.horizon = time.Now().AddDate(0, 0, 1).UnixMicro() // a file that is read in the wrong zone is less far ahead
 	if r.time >= 0 && t.Columns[r.time].Type.Kind == schema.Date {
@@ -103,7 +114,7 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 	}
 
 	for i, c := range t.Columns {
-		isPatient := t.HasSubject() && c.ID == t.Subject.Column
+		isPatient := i == r.patient
 		isCode := i == r.test || c.Name == m.Unit || c.Name == m.Name
 		isKey := slices.Contains(t.KeyOrdinals(), i) && !isCode && !meaning.Names(c.Name, meaning.Test)
 		if (isPatient || isKey) && c.Type.IsText() && fields[i] >= 0 {
@@ -130,11 +141,17 @@ func (r *Roles) Add(ch *csvscan.Chunk, converted *convert.Result) {
 	if r.time >= 0 {
 		times := b.Cols[r.time]
 		for row := range b.Len {
-			if !times.IsNull(row) && times.Int64(row) > r.horizon {
+			if times.IsNull(row) {
+				continue
+			}
+			if at := times.Int64(row); at > r.horizon {
 				r.future.addRow(r.rows+int64(row), &r.lines)
+			} else if at < r.earliest {
+				r.ancient.addRow(r.rows+int64(row), &r.lines)
 			}
 		}
 	}
+	r.addMissing(converted)
 	for _, ids := range r.identifiers {
 		ids.add(b.Cols[ids.ordinal], b.Len, r.rows)
 	}
@@ -175,7 +192,7 @@ func (r *Roles) Describe(count int64, first []int64) string {
 
 // WarnOfRoles adds what the Roles have found to the file's receipt, and what later files are compared with to its
 // record. It must follow Compare.
-func (f *File) WarnOfRoles(r *receipt.Receipt) {
+func (f *File) WarnOfRoles(checks Checks, r *receipt.Receipt) {
 	roles := f.Roles
 	if roles == nil {
 		return
@@ -188,9 +205,9 @@ func (f *File) WarnOfRoles(r *receipt.Receipt) {
 		r.Warn("the lower limit in column %q is above the upper limit in column %q in %s; check whether the two "+
 			"are swapped", name(roles.low), name(roles.high), roles.inverted.describe())
 	}
-	if f.IsNews("future", roles.future.Count) {
-		r.Warn("column %q has a time in the future in %s; check the year, and the order of day and month",
-			name(roles.time), roles.future.describe())
+	if roles.time >= 0 {
+		f.warnOfShare(r, "future", roles.future.Count, "column %q has a time in the future in %s; check the year, "+
+			"and the order of day and month", name(roles.time), roles.future.describe())
 	}
 	for _, ids := range roles.identifiers {
 		f.warnOfIdentifiers(r, ids)
@@ -198,5 +215,13 @@ func (f *File) WarnOfRoles(r *receipt.Receipt) {
 	f.warnOfCells(r)
 	if roles.time >= 0 {
 		f.warnOfMissingDays(r, name(roles.time))
+	}
+
+	// These findings may be a source's habit. Without approvals, nothing would ever end their warnings.
+	if checks.HoldWarnings {
+		f.warnOfMissing(r)
+		if roles.time >= 0 {
+			f.warnOfTimesOutside(r, name(roles.time))
+		}
 	}
 }

@@ -13,6 +13,8 @@ type RolesPartial struct {
 	Inverted       rowSet                         `json:"inverted"`
 	InvertedRanges map[string]bool                `json:"inverted_ranges"`
 	Future         rowSet                         `json:"future"`
+	Ancient        rowSet                         `json:"ancient"`
+	Missing        map[int]rowSet                 `json:"missing"` // by column
 	Emptied        rowSet                         `json:"emptied"`
 	Identifiers    map[int]identifierCounts       `json:"identifiers"` // by column
 	Statuses       map[int]map[string]statusCount `json:"statuses"`    // by field and value
@@ -33,8 +35,11 @@ func (r *Roles) Partial() *RolesPartial {
 	}
 	p := &RolesPartial{
 		Rows: r.rows, Ranges: r.ranges, Inverted: r.inverted, InvertedRanges: r.invertedRanges,
-		Future: r.future, Emptied: r.cells.emptied,
+		Future: r.future, Ancient: r.ancient, Emptied: r.cells.emptied, Missing: map[int]rowSet{},
 		Identifiers: map[int]identifierCounts{}, Statuses: map[int]map[string]statusCount{},
+	}
+	for _, c := range r.required {
+		p.Missing[c.ordinal] = c.missing
 	}
 	for _, ids := range r.identifiers {
 		p.Identifiers[ids.ordinal] = ids.identifierCounts
@@ -58,6 +63,10 @@ func (r *Roles) Merge(p *RolesPartial) {
 	r.inverted.merge(p.Inverted)
 	maps.Copy(r.invertedRanges, p.InvertedRanges)
 	r.future.merge(p.Future)
+	r.ancient.merge(p.Ancient)
+	for _, c := range r.required {
+		c.missing.merge(p.Missing[c.ordinal])
+	}
 	r.cells.emptied.merge(p.Emptied)
 	for _, ids := range r.identifiers {
 		ids.merge(p.Identifiers[ids.ordinal])

@@ -222,18 +222,21 @@ func (ids *identifiers) changeFrom(before receipt.Shape) string {
 	return ""
 }
 
+func (f *File) lacksAllPatients(ids *identifiers) bool {
+	return ids.isPatient && f.Roles.rows >= manyCodes && f.Totals.Nulls[ids.ordinal] == f.Roles.rows
+}
+
 func (f *File) warnOfIdentifiers(r *receipt.Receipt, ids *identifiers) {
 	noun := "result"
 	if ids.isPatient {
 		noun = "patient"
 	}
-	if ids.isPatient && f.Roles.rows >= manyCodes && f.Totals.Nulls[ids.ordinal] == f.Roles.rows {
+	if f.lacksAllPatients(ids) {
 		r.Warn("column %q is empty in every row, so no opt-out or erasure can reach these rows", ids.column)
 	}
-	if f.IsNews("placeholder in "+ids.column, ids.Placeholders.Count) {
-		r.Warn("column %q has a placeholder such as NULL or NA in %s, and each such word counts as one %s",
-			ids.column, ids.Placeholders.describe(), noun)
-	}
+	f.warnOfShare(r, "placeholder in "+ids.column, ids.Placeholders.Count,
+		"column %q has a placeholder such as NULL or NA in %s, and each such word counts as one %s",
+		ids.column, ids.Placeholders.describe(), noun)
 	if f.IsNews("exponent in "+ids.column, ids.Exponents.Count) {
 		r.Warn("column %q has identifiers with an exponent, like 1.23457E+11, in %s, so digits are lost and "+
 			"different %ss become one; %s", ids.column, ids.Exponents.describe(), noun, exportAgain)

@@ -148,6 +148,15 @@ func (c *DateCheck) CellsOutside() (cells int64) {
 	return cells
 }
 
+// OutsideIn counts the dates of one column that lie outside the period, and all its dates.
+func (c *DateCheck) OutsideIn(column string) (outside, dated int64) {
+	i := slices.IndexFunc(c.columns, func(d dateColumn) bool { return d.Name == column })
+	if i < 0 {
+		return 0, 0
+	}
+	return c.Counts[i].Dated - c.Counts[i].Inside, c.Counts[i].Dated
+}
+
 // Merge adds the Counts of another part of the same file.
 func (c *DateCheck) Merge(counts []DateCount) {
 	if len(counts) != len(c.Counts) {

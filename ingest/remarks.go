@@ -22,6 +22,9 @@ func (c *conversion) sortRemarks(r *Receipt) {
 	t := c.target
 	t.Weigh(convert.Unusual, slices.Concat(c.file.Warnings, c.file.CharsetWarnings(), c.ld.body.Warnings,
 		c.reader.Findings().Repairs)...)
+	if before, exists := c.ld.snapshot().TableByID(t.Table.ID); exists && t.Version != 0 {
+		t.Weigh(convert.Routine, c.file.SettledRenames(before)...)
+	}
 	known := c.ld.memory.Record.Usual
 	if amended := c.ld.amended; amended != nil && amended.Record != nil {
 		known = amended.Record.Usual

@@ -91,3 +91,13 @@ func TestPeriodIsCheckedAgainstTheTablesTime(t *testing.T) {
 	p.send(reported(2, `2025-02(-\d\d 07)`, "2024-11$1"), february, "outside the period in 56 of 56 rows")
 	p.send(reported(3, `2025-03(-\d\d 07)`, "2024-12$1"), march, "")
 }
+
+func TestAcceptedNamesHoldNoFile(t *testing.T) {
+	for _, edits := range [][]string{
+		{";taken;", ";Drawn Date/Time;"},
+		{"status$", "status;;", "final$", "final;a;b"},
+		{"status$", "status;note;note", "final$", "final;a;b"},
+	} {
+		setUp(t, month(1, edits...)).send(month(1, edits...), january, "")
+	}
+}

@@ -55,6 +55,8 @@ type File struct {
 	json    *jsonscan.Scanner    // the Scanner, if the file is JSON Lines
 	fhir    *fhirScanner         // the Scanner instead, if its lines are read as FHIR Observations
 
+	renames map[string][]string // the new names of headings, by the warning that reports them
+
 	input  *source.ReadAhead
 	head   []byte        // the first bytes to be scanned, until ReleaseHead
 	whole  bool          // head is the entire file

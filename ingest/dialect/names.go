@@ -152,7 +152,7 @@ func (f *File) uniqueNames(cells []string) []string {
 	}
 
 	out := make([]string, len(cells))
-	renamed := 0
+	var renamed []string
 	next := map[string]int{} // next suffix per name; thousands of columns may share one
 	for i, cell := range cells {
 		name := cleanName(cell)
@@ -170,17 +170,40 @@ func (f *File) uniqueNames(cells []string) []string {
 		taken[strings.ToLower(name)] = true
 		out[i] = name
 		if (f.HasHeader || f.Dialect.Format != "") && name != strings.TrimSpace(cell) {
-			if renamed++; renamed <= maxRenameWarnings {
-				f.Warnings = append(f.Warnings,
-					fmt.Sprintf("column %d has the header %q and was named %q", i+1, cell, name))
+			if renamed = append(renamed, name); len(renamed) <= maxRenameWarnings {
+				f.warnOfRename(fmt.Sprintf("column %d has the header %q and was named %q", i+1, cell, name), name)
 			}
 		}
 	}
 
-	if renamed > maxRenameWarnings {
-		f.Warnings = append(f.Warnings, fmt.Sprintf("%d further columns were renamed", renamed-maxRenameWarnings))
+	if len(renamed) > maxRenameWarnings {
+		further := renamed[maxRenameWarnings:]
+		f.warnOfRename(fmt.Sprintf("%d further columns were renamed", len(further)), further...)
 	}
 	return out
+}
+
+func (f *File) warnOfRename(warning string, names ...string) {
+	if f.renames == nil {
+		f.renames = map[string][]string{}
+	}
+	f.Warnings = append(f.Warnings, warning)
+	f.renames[warning] = names
+}
+
+// SettledRenames returns the Warnings about renamed headings that need no decision, because table t already has a
+// column of the new name, or the field is left out.
+func (f *File) SettledRenames(t *schema.Table) (warnings []string) {
+	isOpen := func(name string) bool {
+		field := slices.Index(f.Names, name)
+		return t.Column(name) < 0 && (field < 0 || !f.Ignores(field))
+	}
+	for warning, names := range f.renames {
+		if !slices.ContainsFunc(names, isOpen) {
+			warnings = append(warnings, warning)
+		}
+	}
+	return warnings
 }
 
 // IsVirtual reports whether every table has this column implicitly. Mirrored files contain all but _segment.

@@ -46,7 +46,7 @@ func (w *workbook) choose(ctx context.Context) ([]*spreadsheet.Sheet, error) {
 		return nil, err
 	}
 	others := slices.DeleteFunc(visible, func(name string) bool { return name == s.Name })
-	w.noteOthers(s.Name, others, hidden)
+	w.noteOthers(ctx, s, others, hidden)
 	return []*spreadsheet.Sheet{s}, w.checkRestOfList(ctx, s, slices.Concat(others, hidden))
 }
 
@@ -80,7 +80,8 @@ func (w *workbook) scanAll(names []string) (sheets []*spreadsheet.Sheet, _ error
 	return sheets, nil
 }
 
-func (w *workbook) noteOthers(read string, visible, hidden []string) {
+func (w *workbook) noteOthers(ctx context.Context, sheet *spreadsheet.Sheet, visible, hidden []string) {
+	read := sheet.Name
 	var lists []string
 	advice := "choose with sheet="
 	if len(visible) > 0 {
@@ -94,12 +95,26 @@ func (w *workbook) noteOthers(read string, visible, hidden []string) {
 		b.otherSheets = fmt.Sprintf("only sheet %q was read, but there is also data in %s; %s",
 			read, strings.Join(lists, " and "), advice)
 		// Among sheets that are named after months, last time's choice is probably not this time's.
-		if _, dated := naming.FindPeriod(read+" 2000", calendar.Month); read == w.cfg.UsualSheet && !dated {
+		_, dated := naming.FindPeriod(read+" 2000", calendar.Month)
+		if !dated && (read == w.cfg.UsualSheet || w.isOnlyChoice(ctx, sheet, slices.Concat(visible, hidden))) {
 			b.Notes = append(b.Notes, b.otherSheets)
 		} else {
 			b.Warnings = append(b.Warnings, b.otherSheets)
 		}
 	}
+}
+
+// isOnlyChoice reports whether a sheet fits the table, and the others are mere covers and legends: they have fewer
+// numbers, do not fit, and cannot continue it without a header.
+func (w *workbook) isOnlyChoice(ctx context.Context, read *spreadsheet.Sheet, others []string) bool {
+	const maxOthers = 10 // each is scanned, only to spare a warning
+	if w.cfg.Table == nil || len(others) > maxOthers || !w.fits(ctx, read, true) {
+		return false
+	}
+	return !slices.ContainsFunc(others, func(name string) bool {
+		s, err := w.Scan(name)
+		return err != nil || s.Values() >= read.Values() || s.Width() == read.Width() || w.fits(ctx, s, false)
+	})
 }
 
 // defaultSheet returns the source's usual sheet, or the first that fits the table, or else the very first.

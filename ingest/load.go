@@ -394,7 +394,9 @@ func (ld *load) openTarget(
 			defer file.Close()
 			return nil, nil, ld.explainMismatch(ctx, file, err)
 		}
-		if insufficient = target.Partial || ld.answerFromPeriod(target) || ld.beginRounding(target); !insufficient {
+		insufficient = target.Partial || ld.answerFromPeriod(target) || ld.answerFromRecord(target) ||
+			ld.beginRounding(target)
+		if !insufficient {
 			if err := ld.firstQuestion(file, target); err != nil {
 				file.Close()
 				return nil, nil, err

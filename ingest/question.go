@@ -33,6 +33,26 @@ func (ld *load) answerFromPeriod(t *infer.Target) (answered bool) {
 	return ld.answered
 }
 
+// answerFromRecord reads two-digit years as the source's earlier files were read, although files with four digits have
+// come since. If it reports true, the file must be examined again.
+func (ld *load) answerFromRecord(t *infer.Target) bool {
+	o, usual := &ld.input.Options, ld.input.Usual.DateFormats
+	if ld.req.part != nil || o.DateFormat+o.TimestampFormat+o.DateFormats != "" {
+		return false
+	}
+
+	answered := false
+	for _, q := range t.Questions {
+		column := strings.ToLower(q.Column)
+		if format := ld.memory.EarlierAnswer(q); format != "" && usual[column] == "" {
+			usual[column], answered = format, true
+			ld.memory.Notes = append(ld.memory.Notes, fmt.Sprintf("column %q was read with date_format=%s, as this "+
+				"source's record says", q.Column, format))
+		}
+	}
+	return answered
+}
+
 // firstQuestion returns the refusal of a file that can be read in two ways, or nil.
 func (ld *load) firstQuestion(file *dialect.File, t *infer.Target) error {
 	if err := cmp.Or(ld.askOfHeadings(file), ld.checkTestsAgree(file, t)); err != nil {

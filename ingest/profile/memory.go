@@ -174,9 +174,50 @@ func (m *Memory) NextRecord(
 		if r.Declares(column) && (!recalled || usual != n.DateFormat) {
 			n.Basis = receipt.BasisDeclared
 		}
+		n.ShortYearFormat = keptShortYears(old, n.DateFormat)
 		next.Notation[column.Name] = n
 	}
 	return next
+}
+
+// keptShortYears returns the format with two-digit years that stays known when a column's dates get a new format.
+// Cells never prove such a format, so its loss would mean the same question again. It is dropped if the source has
+// swapped day and month.
+func keptShortYears(old receipt.Notation, format string) string {
+	short := old.ShortYearFormat
+	if strings.Contains(old.DateFormat, "%y") {
+		short = old.DateFormat
+	}
+	isSwapped := dayMonthOrder(short)*dayMonthOrder(format) < 0
+	if isSwapped || strings.Contains(format, "%y") {
+		return ""
+	}
+	return short
+}
+
+// dayMonthOrder is negative if a format begins with the day, positive if with the month as a number, and otherwise 0.
+func dayMonthOrder(format string) int {
+	switch {
+	case strings.HasPrefix(format, "%d"), strings.HasPrefix(format, "%e"):
+		return -1
+	case strings.HasPrefix(format, "%m"), strings.HasPrefix(format, "%c"):
+		return 1
+	}
+	return 0
+}
+
+// EarlierAnswer returns the format in which the source's two-digit years were read before, if it is among the answers
+// to a question. Otherwise it returns "".
+func (m *Memory) EarlierAnswer(q infer.Question) string {
+	earlier := m.Record.Notation[q.Column].ShortYearFormat
+	isEarlier := func(a convert.Answer) bool {
+		isContradicted := q.Witnessed != nil && q.Witnessed != a.Form.Date
+		return !isContradicted && strings.HasPrefix(earlier, a.Form.Date.String()) // a time of day may follow
+	}
+	if !q.ShortYears || !slices.ContainsFunc(q.Answers, isEarlier) {
+		return ""
+	}
+	return earlier
 }
 
 // Remark says on a receipt which options came from the record, and warns of options that the sender may have forgotten.

@@ -52,6 +52,9 @@ type Notation struct {
 	Thousands  string `json:"thousands,omitempty"`
 	DateFormat string `json:"date_format,omitempty"`
 	Basis      string `json:"basis,omitempty"` // declared, proved or unconfirmed
+
+	// ShortYearFormat is the DateFormat that the column had when its years last had two digits, if it has another now.
+	ShortYearFormat string `json:"short_year_format,omitempty"`
 }
 
 // The values of Notation.Basis.

@@ -7,8 +7,8 @@ import (
 
 func TestRenamedHeadingWarnsWhileItsColumnIsNew(t *testing.T) {
 	r := newRig(t, 0)
-	wantMention(t, r.mustSend("t", "k,mg/dL\na,1\n", "source=A&period=1").Warnings, `was named "mg_dL"`)
-	got := r.mustSend("t", "k,mg/dL\nb,1\n", "source=B&period=1")
+	wantMention(t, r.mustSend("t", "k,mg/dL\na,1\n", "source=A&period=2025-01").Warnings, `was named "mg_dL"`)
+	got := r.mustSend("t", "k,mg/dL\nb,1\n", "source=B&period=2025-01")
 	if wantMention(t, got.Notes, `was named "mg_dL"`); len(got.Warnings) > 0 {
 		t.Errorf("the table has the column: %q", got.Warnings)
 	}
@@ -24,7 +24,7 @@ func TestOtherSheetsWarnIfTheyMayHoldResults(t *testing.T) {
 	} {
 		r := newRig(t, 0)
 		r.create("t", []string{"k VARCHAR", "v INT", "w INT"}, nil, nil)
-		got := r.mustSend("t", packSheets(lab, worksheet{name: "More", rows: rows}), "source=A&period=1")
+		got := r.mustSend("t", packSheets(lab, worksheet{name: "More", rows: rows}), "source=A&period=2025-01")
 		if wantMention(t, fmt.Sprint(remarks(got)), `also data in "More"`); len(got.Warnings) > 0 != warns {
 			t.Errorf("%s: warnings %q", rows, got.Warnings)
 		}

@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest/receipt"
@@ -129,6 +130,9 @@ func (c *conversion) propose(
 	}
 	cmd := c.command(r, sealed.Segments)
 	write.DescribeFiles(&cmd.Delivery, t, sealed)
+	if c.exchanged {
+		cmd.Segments = withoutBounds(cmd.Segments, c.measured.Test)
+	}
 	if err := ld.writer.Recheck(ctx, t, cmd); err != nil {
 		return nil, err
 	}
@@ -163,6 +167,17 @@ func (c *conversion) propose(
 		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
 	}
 	return ld.acknowledge(ctx, res.Delivery, r)
+}
+
+// withoutBounds returns segments that lack the lowest and highest value of a column. Even the command of a held
+// delivery stays in the catalog's log, which no erasure rewrites.
+func withoutBounds(segments []schema.Segment, column uint32) []schema.Segment {
+	segments = slices.Clone(segments) // replication may still read them
+	for i := range segments {
+		bounds := slices.Clone(segments[i].Bounds)
+		segments[i].Bounds = slices.DeleteFunc(bounds, func(b schema.Bound) bool { return b.Column == column })
+	}
+	return segments
 }
 
 // command builds the catalog command that commits the delivery, except for the details of its files.

@@ -59,6 +59,7 @@ type conversion struct {
 	months    *slots.Months     // nil unless the sender may have forgotten the period
 	repeats   *supersede.Sample // may be nil
 	tests     *drift.Summary    // set by judge
+	exchanged bool              // set by judge: the test column may hold patients
 	complete  bool              // the whole file was read
 
 	rejects   reject.Log

@@ -22,6 +22,7 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 		Totals: c.totals, Sample: &c.sample, Tests: c.tests, Roles: c.roles,
 		Record: ld.memory.Record, Approvals: c.approvals(),
 		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
+		IsFirst:    ld.memory.Previous == nil && req.Amends.IsZero(),
 		MayApprove: ld.sender.CanSource(access.Approve, table, req.Source) == nil,
 		Snapshot:   snap, Receipts: ld.writer.Receipts(), Logger: ld.loader.cfg.Logger,
 	}
@@ -77,7 +78,8 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 	}
 
 	file.WarnOfLosses(ctx, checks, c.replacedDeliveries(snap), r)
-	file.WarnOfRoles(checks, r)
+	file.WarnOfRoles(ctx, checks, r)
+	c.exchanged = file.SeemsExchanged()
 	c.warnOfRepeats(ctx, snap, r)
 	reusedKeys := c.describeResults(r)
 	c.warnOfSharedKeys(file, r)

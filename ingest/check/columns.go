@@ -107,7 +107,8 @@ func (c *comparer) rows(was, is int64) {
 	if c.checks.RowsChange == 0 || was == 0 {
 		return
 	}
-	if change := float64(is-was) / float64(was); math.Abs(change) > c.checks.RowsChange && !c.usualRows(is) {
+	change := float64(is-was) / float64(was)
+	if math.Abs(change) > c.checks.RowsChange && !c.chanceExplains(was, is) && !c.usualRows(is) {
 		c.add(receipt.Difference{
 			Check: "rows", Before: strconv.FormatInt(was, 10), Now: strconv.FormatInt(is, 10),
 			Text: fmt.Sprintf("%s, %d before (%+.0f %%)", plural.Count(is, "row"), was, 100*change),

@@ -10,6 +10,7 @@
 //	scale.go                 the size of a column's values
 //	roles.go, cells.go       rows that contradict the roles of their columns, from a source's first file on
 //	shape.go, days.go        identifiers that a program has respelled; a month that ends early
+//	exchanged.go, pairs.go   patients under the heading of the tests
 //	missing.go               rows without a patient, a test or a time
 //	approvals.go, share.go   findings that a steward has approved before, and in how many rows
 //	tests.go                 each laboratory test's unit and median, with package drift

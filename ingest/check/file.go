@@ -26,6 +26,7 @@ type File struct {
 	Zone   *time.Location // in which the file's times were read
 
 	Replaces   bool        // it takes the place of its slot's deliveries, if there are any
+	IsFirst    bool        // its source has no live file yet
 	Corrects   bool        // it has corrected lines of another delivery
 	Rolling    bool        // it is one month of a rolling export
 	EndsExport bool        // that export should end with the last day of this month

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,7 +26,7 @@ type Roles struct {
 	lines   lineIndex
 	rows    int64
 
-	patient, test, value, time, low, high int // ordinals, or -1
+	patient, test, value, unit, time, low, high int // ordinals, or -1
 
 	earliest int64 // the first value of the time that is plausible
 	horizon  int64 // the latest value of the time that is not in the future
@@ -37,6 +38,7 @@ type Roles struct {
 	ancient        rowSet
 
 	required    []*required
+	pairs       pairs
 	identifiers []*identifiers
 	cells       cellChecks
 }
@@ -99,7 +101,7 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 	r := &Roles{
 		columns: m, table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
 		test: t.Column(m.Test), value: t.Column(m.Value), time: t.Column(m.Time),
-		low: t.Column(m.RefLow), high: t.Column(m.RefHigh), patient: -1,
+		low: t.Column(m.RefLow), high: t.Column(m.RefHigh), unit: t.Column(m.Unit), patient: -1,
 	}
 	if t.HasSubject() {
 		r.patient = t.ColumnByID(t.Subject.Column)
@@ -152,6 +154,7 @@ func (r *Roles) Add(ch *csvscan.Chunk, converted *convert.Result) {
 		}
 	}
 	r.addMissing(converted)
+	r.addPairs(b)
 	for _, ids := range r.identifiers {
 		ids.add(b.Cols[ids.ordinal], b.Len, r.rows)
 	}
@@ -192,7 +195,7 @@ func (r *Roles) Describe(count int64, first []int64) string {
 
 // WarnOfRoles adds what the Roles have found to the file's receipt, and what later files are compared with to its
 // record. It must follow Compare.
-func (f *File) WarnOfRoles(checks Checks, r *receipt.Receipt) {
+func (f *File) WarnOfRoles(ctx context.Context, checks Checks, r *receipt.Receipt) {
 	roles := f.Roles
 	if roles == nil {
 		return
@@ -219,6 +222,7 @@ func (f *File) WarnOfRoles(checks Checks, r *receipt.Receipt) {
 
 	// These findings may be a source's habit. Without approvals, nothing would ever end their warnings.
 	if checks.HoldWarnings {
+		f.warnOfExchange(ctx, r)
 		f.warnOfMissing(r)
 		if roles.time >= 0 {
 			f.warnOfTimesOutside(r, name(roles.time))

@@ -83,6 +83,22 @@ func (c *comparer) usualRows(now int64) bool {
 	return isBack || keepsJumping || now > 0 && now < sporadicRows && c.isSporadic()
 }
 
+// chanceExplains reports whether two row counts differ as those of a small source do by chance. Patients arrive
+// independently, but each brings several rows: 60 rows after 140 are no surprise if they are 6 patients after 14.
+//
+// It applies to the checks that the set-up gives a table. Any other limit is a steward's choice, and is taken at its
+// word.
+func (c *comparer) chanceExplains(was, is int64) bool {
+	const deviations, maxRowsPerPatient, smallRows = 2.5, 20, 1000
+	isDeclared := !c.checks.HoldWarnings || c.checks.RowsChange != Defaults().RowsChange
+	if isDeclared || is == 0 || max(was, is) > smallRows {
+		return false
+	}
+	// The difference of two Poisson counts has their sum as its variance.
+	variance := min(c.roles.rowsPerPatient(), maxRowsPerPatient) * float64(was+is)
+	return math.Abs(float64(is-was)) <= deviations*math.Sqrt(variance)
+}
+
 // usualNulls accepts a share of NULLs that two earlier periods have had.
 func (c *comparer) usualNulls(column string, share float64) bool {
 	alike := 0

@@ -191,7 +191,7 @@ func (p *proposer) proposeKey() {
 // repeatsOf counts the sampled rows that repeat a key. A key with an empty cell anywhere in the file is not usable.
 func (p *proposer) repeatsOf(key []string) (repeats int, usable bool) {
 	keys := make([]string, len(p.file.Rows))
-	for i, c := range p.Columns {
+	for i, c := range p.Columns[:len(p.fields)] {
 		isOfKey := slices.Contains(key, c.Heading)
 		if isOfKey && (p.file.Columns[i].Nulls > 0 || slices.Contains(p.fields[i].Cells, "")) {
 			return 0, false

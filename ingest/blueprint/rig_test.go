@@ -32,8 +32,10 @@ func propose(t *testing.T, sample string) *blueprint.Blueprint {
 	return blueprint.Propose(ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(sample), opts)), nil)
 }
 
-func setUp(t *testing.T, sample string) *platform {
-	p, b := &platform{ingesttest.New(t), t}, propose(t, sample)
+func setUp(t *testing.T, sample string) *platform { return setUpAs(t, propose(t, sample)) }
+
+func setUpAs(t *testing.T, b *blueprint.Blueprint) *platform {
+	p := &platform{ingesttest.New(t), t}
 	if err := b.Resolve(); err != nil {
 		t.Fatal(err)
 	}

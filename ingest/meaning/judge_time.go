@@ -7,8 +7,8 @@ import (
 
 var datePart = regexp.MustCompile(`\d+|\pL{3,}`)
 
-// shareInOneMonth returns the fraction of the rows whose date lies in the commonest month. Which of a date's three parts
-// is the day need not be known: without the day, most dates of a monthly file are equal.
+// shareInOneMonth returns the fraction of the rows whose date lies in the commonest month. Whether the day comes first or
+// second need not be known: without one of the two, most dates of a monthly file are equal.
 func (c *column) shareInOneMonth() float64 {
 	months, most := map[[4]string]int{}, 0
 	for cell, n := range c.counts {
@@ -16,7 +16,11 @@ func (c *column) shareInOneMonth() float64 {
 		if compactDateCell.MatchString(cell) {
 			parts = []string{cell[:4], cell[4:6], cell[6:8]}
 		}
-		for day := range parts {
+		days := []int{0, 1}
+		if len(parts) > 0 && len(parts[0]) == len("2025") && parts[0][0] <= '9' {
+			days = []int{2}
+		}
+		for _, day := range days {
 			var month [4]string
 			copy(month[:], parts)
 			month[day] = "*"

@@ -55,6 +55,14 @@ export function Refusal(props: Props) {
           {t.send.useItAnyway}
         </a>
       )}
+      {hint.includes("missing_key=generate") && (
+        <>
+          <p>{t.send.withoutNumbers}</p>
+          <a class="button" href={linkWith({ missing_key: "generate" })}>
+            {t.send.sendWithoutNumbers}
+          </a>
+        </>
+      )}
       {(status >= 429 || !code) && props.retry && <button onClick={props.retry}>{t.widgets.tryAgain}</button>}
       {code !== "too-many-rejects" && <Notes notes={[detail, hint]} />}
       <ErrorHelp code={code} />

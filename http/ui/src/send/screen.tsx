@@ -78,7 +78,7 @@ function Steps({ tables }: { tables: Table[] }) {
   const own = loadableSources(table);
   const { source = own?.[0], period, amends } = params;
   const change = (name: string) => (value: string) =>
-    redirect(linkWith({ [name]: value, force: "", replace: "", append: "" }));
+    redirect(linkWith({ [name]: value, force: "", missing_key: "", replace: "", append: "" }));
   const monthly = !amends && !table.reference;
   const several = uploadIDs().length > 1;
 

@@ -102,7 +102,9 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, creat
     [plan.patient],
   );
 
-  const questions = plan.reference ? [] : (plan.questions ?? []).filter((q) => q.role !== "patient" || !plan.unprotected);
+  const questions = plan.reference
+    ? []
+    : (plan.questions ?? []).filter((q) => q.role !== "patient" || !plan.unprotected);
   const joins = plan.columns.map(({ name, part_of }) => [!name, part_of]);
   const reading = useLoad(() => read(plan), [plan.patient, { ...plan.measure, time_zone: "" }, joins]);
 

@@ -367,6 +367,9 @@ export const t = {
     otherMonth: (month: string) => `You already sent exactly this file for ${month}. Did you pick the wrong one?`,
     refused: "This file cannot be loaded as it is.",
     keepGood: "Continue with the good rows",
+    withoutNumbers:
+      "If your system has no numbers for its results, you can send them without. A later file then cannot amend or withdraw a result, so you correct a month by sending all of it again.",
+    sendWithoutNumbers: "Send without result numbers",
     useItAnyway: "Use it anyway",
     headerMeans: (name: string) => `Your column "${name}" is`,
     notNeeded: "not needed",

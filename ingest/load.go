@@ -386,8 +386,9 @@ func (ld *load) openTarget(
 
 	var insufficient bool
 	if ld.recall(snap, file) {
-		// The columns decide which values may be nested, which cells are merged, and which have a known format.
-		insufficient = file.IsJSON() || dialect.HasMerges(ld.input.Rename) || len(ld.input.Usual.DateFormats) > 0
+		// The columns decide which values may be nested, which are merged or split, and which have a known format.
+		movesCells := dialect.HasMerges(ld.input.Rename) || dialect.HasRanges(ld.input.Rename, ld.input.Table)
+		insufficient = file.IsJSON() || movesCells || len(ld.input.Usual.DateFormats) > 0
 	} else {
 		target, err := ld.inferredTarget(ctx, snap, file, *evidence)
 		if err != nil {

@@ -118,7 +118,9 @@ func baseNames(t *schema.Table, rename profile.ColumnMap) map[string]bool {
 		if to, mapped := renamed[name]; !mapped {
 			names[name] = true
 		} else if to != nil {
-			names[strings.ToLower(*to)] = true
+			for _, column := range t.FilledColumns(*to) {
+				names[strings.ToLower(column)] = true
+			}
 		}
 	}
 	return names

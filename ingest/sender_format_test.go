@@ -307,7 +307,7 @@ func TestFormatOptionsInDigestAndMapping(t *testing.T) {
 		for _, value := range c[1:] {
 			m := must(ingest.ParseMapping(fmt.Appendf(nil, `{"options":{%q:%q}}`, c[0], value)))
 			o := must(ingest.ParseOptions(func(name string) string { return m.Options[name] }))
-			if (o.Digest() == new(ingest.Options).Digest()) != (value == c[1]) || m.Needs().Level() != catalog.LevelFailClosed {
+			if (o.Digest() == new(ingest.Options).Digest()) != (value == c[1]) || m.Needs(nil).Level() != catalog.LevelFailClosed {
 				t.Errorf("%s=%s", c[0], value)
 			}
 		}

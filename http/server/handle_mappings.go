@@ -121,7 +121,7 @@ func (h mappingHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	needs := m.Needs()
+	needs := m.Needs(t)
 	if err := catalog.Require(r.Context(), h.catalog.Snapshot(), h.catalog.Propose, needs); err != nil {
 		return err
 	}

@@ -159,7 +159,7 @@ func (f *File) detectQuotedNull(mayHaveNumbers bool) {
 	q := quoting{null: d.Null, quote: d.Quote[0]}
 	for ch, rec := range f.records(headReader(sample, f.whole && len(sample) == len(f.head))) {
 		next := q
-		next.observe(ch, rec, f.Width)
+		next.observe(ch, rec, f.SentWidth())
 		changed := next.bareEmpty != q.bareEmpty || next.bareValue != q.bareValue
 		if !changed || f.layout.isOrdinary(ch, rec) {
 			q = next

@@ -22,7 +22,7 @@ func (f *File) StatedType(field int) (schema.Type, bool) {
 	switch {
 	case f.Wide != nil:
 		return f.Wide.statedType(field)
-	case f.IsMerged(field):
+	case f.IsMerged(field), f.IsLimit(field):
 		return schema.TypeVarchar, false
 	case f.Parquet != nil:
 		return f.Parquet.Columns()[field].Type, true
@@ -48,15 +48,15 @@ func (f *File) DataLine() int64 {
 // Wanted reports whether the mapping or the destination asks for a field of a CSV file. Fields that share a name
 // cannot be told apart, so all of them must be asked for.
 func (f *File) Wanted(field int) bool {
-	if f.isMergedAway(field) {
+	if f.isMergedAway(field) || f.IsRange(field) {
 		return true
 	}
-	if field >= f.Width || f.Ignores(field) {
+	if field >= f.SentWidth() || f.Ignores(field) {
 		return false
 	}
 
 	header := f.layout.names
-	for i, name := range f.Names {
+	for i, name := range f.Names[:f.SentWidth()] {
 		if i != field && (header[i] == "" || foldName(header[i]) != foldName(header[field])) {
 			continue
 		}

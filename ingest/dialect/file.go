@@ -35,7 +35,7 @@ type File struct {
 
 	Names      []string // unique field names
 	Headings   []string // the file's own names, before any mapping; nil if it has none
-	Width      int      // fields per record
+	Width      int      // fields per record, including the LimitFields
 	Supplied   []string // columns that the load fills with constants, so the file need not have them
 	HasHeader  bool     // the scanner's first record is the header
 	HeaderLine string   // verbatim, unless several rows were joined
@@ -73,6 +73,7 @@ type File struct {
 	mapped  bool    // the mapping named at least one field
 	ignored []bool  // per field; nil if none is
 	merges  [][]int // the fields that fill one column; see merge.go
+	ranges  rangeFields
 
 	charsetDeclared bool
 	guessedUTF16    bool
@@ -157,7 +158,7 @@ func (f *File) csvDialect() csvscan.Dialect {
 // EmptyLinesAreNull reports whether the file is a one-column CSV, which has no other way to write NULL. A declared
 // trailer marks a report, whose empty lines are layout.
 func (f *File) EmptyLinesAreNull() bool {
-	return f.Width == 1 && f.Dialect.Format == "" && (f.Dialect.Trailer == nil || *f.Dialect.Trailer == 0)
+	return f.SentWidth() == 1 && f.Dialect.Format == "" && (f.Dialect.Trailer == nil || *f.Dialect.Trailer == 0)
 }
 
 // Rules returns the file-wide rules for converting cells.

@@ -141,7 +141,8 @@ func (g *detector) namesColumns(x record) bool {
 	}
 	hits := 0
 	for _, name := range g.mapped(x.cells) {
-		if g.table.Column(cleanName(name)) >= 0 {
+		low, _, _ := g.table.RangeColumns(name)
+		if g.table.Column(cleanName(name)) >= 0 || g.table.Column(low) >= 0 {
 			hits++
 		}
 	}

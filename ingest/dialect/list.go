@@ -76,10 +76,10 @@ func IsTotal(cells []string) bool {
 
 // hasIdentifier reports whether a line as wide as the table has a number or a code in one of some columns.
 func (f *File) hasIdentifier(cells, columns []string) bool {
-	if len(cells) < f.Width || IsTotal(cells) || strings.HasSuffix(cells[0], ":") {
+	if len(cells) < f.SentWidth() || IsTotal(cells) || strings.HasSuffix(cells[0], ":") {
 		return false
 	}
-	for field, cell := range cells[:f.Width] {
+	for field, cell := range cells[:f.SentWidth()] {
 		isNamed := func(column string) bool {
 			return SameName(f.Names[field], column) || field < len(f.Headings) && SameName(f.Headings[field], column) ||
 				column == fmt.Sprint("col_", field+1)

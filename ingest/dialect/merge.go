@@ -23,15 +23,16 @@ import (
 // names their columns. All but the first of a group are ignored from then on, and get another name.
 func (f *File) findMerges(own, names []string) {
 	f.merges = nil
-	if !HasMerges(f.mapping) {
+	if !HasMerges(f.mapping) && !f.SplitsRanges() {
 		return
 	}
+	own = slices.Concat(own, names[len(own):]) // the limits of a range have no headings
 	mapping, numbered := Config{Rename: f.mapping}, NumberedHeadings(own)
 	for field, name := range names {
 		heading := cmp.Or(own[field], fmt.Sprintf("col_%d", field+1))
 		isFirstOfItsName := own[field] == "" || strings.HasSuffix(numbered[field], "#1")
 		isMapped := isFirstOfItsName && mapping.knows(heading) || mapping.knows(numbered[field])
-		if !isMapped || f.Ignores(field) {
+		if !isMapped && !f.IsLimit(field) || f.Ignores(field) {
 			continue
 		}
 		at := slices.IndexFunc(f.merges, func(group []int) bool { return strings.EqualFold(names[group[0]], name) })

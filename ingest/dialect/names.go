@@ -22,7 +22,7 @@ func (f *File) name(own []string) {
 	if f.HasHeader || f.Dialect.Format != "" {
 		f.Headings = own
 	}
-	names := f.rename(own)
+	names := f.addLimits(own, f.rename(own))
 	f.findMerges(own, names)
 	f.Names = f.uniqueNames(names)
 }
@@ -108,7 +108,9 @@ func (f *File) ignore(i, width int) {
 }
 
 // Ignores reports whether field i is left out of the load.
-func (f *File) Ignores(i int) bool { return f.ignored != nil && f.ignored[i] || f.isMergedAway(i) }
+func (f *File) Ignores(i int) bool {
+	return i < len(f.ignored) && f.ignored[i] || f.isMergedAway(i) || f.IsRange(i)
+}
 
 // ignoreErrorColumn ignores a leading ErrorColumn, unless the table has a column of that name.
 func (f *File) ignoreErrorColumn(names []string, table *schema.Table) {

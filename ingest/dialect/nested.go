@@ -28,6 +28,9 @@ func (f *File) nesting(key string) jsonscan.Nesting {
 	if probe.Ignores(0) {
 		return jsonscan.Ignore
 	}
+	if _, _, isRange := f.ranges.table.RangeColumns(name); isRange && !SameName(key, name) {
+		return jsonscan.Refuse
+	}
 
 	// The first pass accepts nested values. If they prove to be exceptions, later passes reject their lines.
 	open := jsonscan.Accept
@@ -67,7 +70,8 @@ func (f *File) isNested(field int) bool {
 
 // NeedsReexamination reports whether a first pass over JSON Lines saw cells otherwise than the later ones will.
 func (f *File) NeedsReexamination() bool {
-	dependsOnNames := f.Dialect.DateFormats != "" || len(f.usual.DateFormats) > 0 || f.MergesFields()
+	dependsOnNames := f.Dialect.DateFormats != "" || len(f.usual.DateFormats) > 0 || f.MergesFields() ||
+		f.SplitsRanges()
 	return f.json != nil && (dependsOnNames || f.json.AcceptedStrays())
 }
 

@@ -68,7 +68,7 @@ func (f *File) NewNormalizer() *Normalizer {
 		n.suspects[b] = n.headingStart[b] | n.totalStart[b]
 	}
 
-	scanner.ReserveWidth(f.Width)
+	scanner.ReserveWidth(f.SentWidth())
 	if !n.quoteDeclared {
 		scanner.SplitWhen(n.shouldSplit)
 	}

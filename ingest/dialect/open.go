@@ -22,6 +22,7 @@ type Config struct {
 	Verbatim    bool               // types=text: a quoted cell is NULL only if an option says so
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
 	RoundPlaces bool               // as places=round does, but without being declared
+	WholeRanges bool               // the fields must stay those that were sent, so no reference range is split
 	Container   Container
 	Usual       Usual
 	Roles       *meaning.Assignment // of Table, for a preset; may be nil
@@ -39,11 +40,14 @@ type Config struct {
 	keys      []string        // JSON keys found by an earlier pass
 	documents map[string]bool // those with nested values
 	layout    *layout         // of a CSV file, likewise
+
+	pinnedRanges *rangeFields
 }
 
 // Pinned returns a Config that repeats the decisions of an earlier, complete pass, even if the table has changed.
 func (c Config) Pinned(earlier *File) Config {
 	c.Charset = source.Charset(earlier.Dialect.Charset)
+	c.pinnedRanges = &rangeFields{table: earlier.ranges.table, whole: earlier.ranges.whole}
 	switch c.Format {
 	case source.JSONLines:
 		c.Options.Preset, c.Options.DetectPreset = earlier.Dialect.Preset, false
@@ -73,7 +77,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	f := &File{
 		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
 		table: cfg.Table, container: cfg.Container, documents: cfg.documents, usual: cfg.Usual,
-		spellings: cfg.Spellings,
+		spellings: cfg.Spellings, ranges: cfg.ranges(),
 	}
 	f.charsetDeclared = cfg.Options.Charset != ""
 
@@ -105,7 +109,7 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 	f := &File{
 		Dialect: Dialect{Format: string(source.Parquet), Charset: string(source.UTF8)},
 		Limits:  cfg.Limits.WithDefaults(), Parquet: p, Scanner: p, Width: len(p.Columns()), BaseOffset: p.Overhead(),
-		mapping: cfg.Rename,
+		mapping: cfg.Rename, ranges: cfg.ranges(),
 	}
 	o := &cfg.Options
 	cells := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds, Places: o.Places, OddCells: o.OddCells}

@@ -142,7 +142,7 @@ func (f *File) TrailerRole(ch *csvscan.Chunk, rec *csvscan.Record) TrailerRole {
 	}
 
 	x := copyRecord(ch, rec, f.Dialect.CSV().Escape)
-	if x.filled == f.Width && f.layout.totalIsCategory {
+	if x.filled == f.SentWidth() && f.layout.totalIsCategory {
 		return NotTrailer
 	}
 	return f.layout.profile.trailerRole(x)

@@ -66,7 +66,7 @@ func (f *File) Unpivot(tests []Test) (*File, error) {
 	long, w := *f, &Wide{Sent: f}
 	long.Wide, long.json, long.TrailingDelimiter = w, nil, false
 	long.Names, long.ignored = nil, nil
-	long.merges = nil
+	long.merges, long.ranges.fields = nil, nil
 	for field, name := range f.Names {
 		if !used[field] && !f.Ignores(field) {
 			w.shared, long.Names = append(w.shared, field), append(long.Names, name)
@@ -122,7 +122,7 @@ type locatedTest struct {
 // locateTests returns the file's tests from left to right, and the headings that it lacks.
 func (f *File) locateTests(tests []Test) (found []locatedTest, absent []string, _ error) {
 	byHeading := map[string][]int{}
-	for field := range f.Names {
+	for field := range f.SentWidth() {
 		key := HeadingKey(f.heading(field))
 		byHeading[key] = append(byHeading[key], field)
 	}

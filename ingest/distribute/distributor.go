@@ -88,5 +88,5 @@ type Load struct {
 // Supports reports whether the protocol can describe the conversion of a file to a target.
 func Supports(file *dialect.File, _ *infer.Target) bool {
 	return file.Dialect.Format == "" && file.Width <= rows.WideColumns && !file.EmptyLinesAreNull() &&
-		!file.MergesFields()
+		!file.MergesFields() && !file.SplitsRanges()
 }

@@ -59,7 +59,7 @@ func MovedHeadings(table *schema.Table, file *dialect.File) (moved []MovedHeadin
 
 	var neighbor string
 	numbered := dialect.NumberedHeadings(file.Headings)
-	for field, name := range file.Names {
+	for field, name := range file.Names[:file.SentWidth()] {
 		heading := numbered[field][:strings.LastIndexByte(numbered[field], '#')]
 		columns := repeated[strings.ToLower(heading)]
 		if columns == nil {

@@ -13,7 +13,8 @@ import (
 // Raw renders a record as a JSON line that can be corrected and sent back. Invalid UTF-8 is preserved.
 func (s *Scanner) Raw(c *csvscan.Chunk, rec *csvscan.Record) []byte {
 	out := []byte{'{'}
-	for k, f := range c.Row(rec) {
+	row := c.Row(rec) // it may have gained fields since it was scanned
+	for k, f := range row[:min(len(row), len(s.columns))] {
 		if k > 0 {
 			out = append(out, ',')
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // ColumnMap maps a file's column names to a table's. A nil value leaves the column out. Several names may fill one
-// column, as a date and its time of day do.
+// column, as a date and its time of day do. One name may fill two; see dialect.RangeTarget.
 type ColumnMap map[string]*string
 
 // ParseColumnMap parses columns=, which is a list such as PatNr:patient_id|Notiz: or a JSON object.
@@ -81,7 +81,12 @@ func (m ColumnMap) Validate() error {
 		if to == nil {
 			continue
 		}
-		if err := schema.ValidateName("column", *to); err != nil {
+		// Only the table tells whether two dots are part of a name, so either reading will do.
+		err := schema.ValidateName("column", *to)
+		if low, high, isRange := strings.Cut(*to, schema.RangeSeparator); err != nil && isRange {
+			err = cmp.Or(schema.ValidateName("column", low), schema.ValidateName("column", high))
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -50,8 +50,13 @@ func (rs Records) Edit(ctx context.Context, e RecordEdit) error {
 		return err
 	}
 
-	// The habits go first: their command fails if another edit has won, and raises the format level to one that any
-	// mapping can use.
+	if remaps {
+		if err := catalog.Require(ctx, snap, rs.Propose, e.Mapping.Needs(e.Table)); err != nil {
+			return err
+		}
+	}
+
+	// The habits go first, because their command fails if another edit has won.
 	doc := recordDocument{Habits: receipt.Habits{Options: e.Options, Notation: notation}, Edit: schema.NewID().String()}
 	doc.Record = stored.Record
 	if err = rs.saveRecordDocument(ctx, e.Table, e.Source, old, doc); err == nil && remaps {

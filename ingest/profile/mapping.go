@@ -74,8 +74,11 @@ func (m *Mapping) validate(checkOptions OptionCheck) error {
 	return checkOptions(m.Options)
 }
 
-// Needs returns the capability without which a node would misread the mapping.
-func (m *Mapping) Needs() catalog.Capability {
+// Needs returns the capability without which a node would misread the mapping of a table.
+func (m *Mapping) Needs(t *schema.Table) catalog.Capability {
+	if dialect.HasRanges(m.Columns, t) {
+		return catalog.CapRangeFields
+	}
 	if dialect.HasMerges(m.Columns) || m.Options["preset"] != "" {
 		return catalog.CapMergedFields
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -96,8 +97,9 @@ func sameHeader(a, b []string) bool {
 
 // fits reports whether the table still has the columns, and has not gained one for a field that is left out.
 func (s *storedRemembered) fits(t *schema.Table) bool {
+	isMissing := func(column string) bool { return t.Column(column) < 0 }
 	for from, to := range s.Columns {
-		if to != nil && t.Column(*to) < 0 {
+		if to != nil && slices.ContainsFunc(t.FilledColumns(*to), isMissing) {
 			return false
 		}
 		if i := t.Column(from); i >= 0 && t.Columns[i].ID >= s.NextColumn {
@@ -141,6 +143,9 @@ func (rs Records) Remember(
 	}
 	if source == "" || len(confirmed.Header) == 0 {
 		return "that needs a source, and a file with a header"
+	}
+	if dialect.HasRanges(confirmed.Columns, t) && !rs.Receipts.Snapshot().Has(catalog.CapRangeFields) {
+		return "a range in one cell needs format level 6; finish the upgrade first"
 	}
 
 	known, err := rememberedOf(rs.Receipts.Snapshot(), t, source)

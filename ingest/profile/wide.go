@@ -74,6 +74,10 @@ func (all Tests) Resolve(snap *catalog.Snapshot, table *schema.Table) (tests []d
 		}
 		for from, column := range given.Columns {
 			t.Beside[column] = from
+			if _, _, isRange := table.RangeColumns(column); isRange {
+				return nil, errs.New(errs.Meaning, "bad-mapping", "the range %q of test %q cannot fill two columns",
+					from, heading).WithHint("map it to a text column, or give each limit a heading of its own")
+			}
 			if strings.EqualFold(column, result.Value) {
 				return nil, errs.New(errs.Meaning, "bad-mapping", "%q must be a test of its own to give values", from)
 			}

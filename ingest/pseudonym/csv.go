@@ -36,7 +36,7 @@ func (w *rewriter) rewriteCSV(ctx context.Context, body *unpack.Body) error {
 	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), dialect.Config{
 		Options: in.Options, Format: source.CSV, Limits: in.TextLimits, Rename: in.Rename, Verbatim: in.Verbatim,
 		Corrections: w.cfg.Corrections, Container: body.Container, OnePassDir: cmp.Or(in.TempDir, os.TempDir()),
-		List: in.List,
+		List: in.List, WholeRanges: true,
 	})
 	if err != nil {
 		return err

@@ -41,8 +41,8 @@ func NewCorrections(file *dialect.File, table *schema.Table, plan *convert.Plan,
 
 	c := &Corrections{file: file, hashers: make([]*cellHasher, file.Width), limit: rejectedLines}
 	for i, field := range fields {
-		// A rejected line still has the cells of a merged field apart, so they cannot be compared.
-		if field >= 0 && c.hashers[field] == nil && !file.IsMerged(field) {
+		// A rejected line still has the cells of a merged field apart, and its ranges whole, so neither compares.
+		if field >= 0 && c.hashers[field] == nil && !file.IsMerged(field) && !file.IsLimit(field) {
 			c.hashers[field] = newCellHasher(table.Columns[i], i, plan)
 		}
 	}
@@ -67,7 +67,7 @@ func (c *Corrections) Observe(ch *csvscan.Chunk) {
 			for field, cell := range cells {
 				c.setCell(&next.fingerprint, field, cell)
 			}
-			raw = bytes.Join(cells, []byte(" "))
+			raw = bytes.Join(cells[:c.file.SentWidth()], []byte(" "))
 		}
 		next.words = hashWords(raw)
 		c.records = append(c.records, next)

@@ -139,9 +139,12 @@ func (e *Editor) Separators() string {
 
 // EditorOf returns an Editor for a file that is being loaded. fields has the field of each of the table's columns.
 func EditorOf(file *dialect.File, table *schema.Table, fields []int) *Editor {
-	return NewEditor(&Origin{Dialect: &file.Dialect, Width: file.Width}, func(name string, field int) string {
+	return NewEditor(&Origin{Dialect: &file.Dialect, Width: file.SentWidth()}, func(name string, field int) string {
 		if file.Dialect.Format != "" { // each line has its own order
 			field = slices.Index(file.Headings, name)
+		}
+		if file.IsRange(field) {
+			return file.Names[field]
 		}
 		if i := slices.Index(fields, field); i >= 0 && field >= 0 {
 			return table.Columns[i].Name
@@ -176,6 +179,12 @@ func (r *Row) Blame(column, reason string) {
 	r.Column, r.Reason = column, reason
 	for i, c := range r.Cells {
 		r.Cells[i].Faulty = column != "" && (strings.EqualFold(c.column, column) || c.column == "" && c.Name == column)
+	}
+	if column == "" || slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Faulty }) {
+		return
+	}
+	for i, c := range r.Cells {
+		r.Cells[i].Faulty = dialect.IsLimitOf(c.column, column)
 	}
 }
 

@@ -72,7 +72,7 @@ func Describe(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *di
 		out.Reason += file.Limits.CellHint()
 	case convert.FieldsFew, convert.FieldsMany:
 		out.class = out.Reason
-		out.Reason = fmt.Sprintf("%s: %d", out.Reason, rec.Fields)
+		out.Reason = fmt.Sprintf("%s: %d", out.Reason, int(rec.Fields)-file.LimitFields())
 	}
 
 	if r.Column >= 0 && table != nil {

@@ -96,6 +96,7 @@ func (r *Reader) dispatch(c *Chunk) error {
 		}
 	}
 	r.normalizer.Repair(&c.Chunk, c.regular)
+	r.file.SplitRanges(&c.Chunk)
 	r.file.MergeFields(&c.Chunk)
 	if r.wide != nil {
 		return r.dispatchResults(c)

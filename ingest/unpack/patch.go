@@ -29,6 +29,9 @@ func (p *patcher) respell(ch *csvscan.Chunk, r *csvscan.Record, base int64, spel
 		if p.cell, ok = spellings[i].Respell(p.cell[:0], ch.Bytes(f)); !ok || bytes.Equal(p.cell, ch.Bytes(f)) {
 			continue
 		}
+		if f.Start > r.End { // the cell was merged or split off, so it has no place in the text
+			return errMoved
+		}
 		if err := p.replace(base+r.Offset+int64(f.Start)-int64(r.Start), ch.Bytes(f)); err != nil {
 			return err
 		}

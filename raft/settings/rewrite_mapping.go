@@ -4,15 +4,18 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // columnMap maps the headings of a file to columns. nil leaves a field out.
 type columnMap map[string]*string
 
-// headingOf returns the heading that is mapped to a column.
-func (c columnMap) headingOf(column string) (string, bool) {
+// headingOf returns the heading that is mapped to a column of t.
+func (c columnMap) headingOf(t *schema.Table, column string) (string, bool) {
+	isColumn := func(name string) bool { return strings.EqualFold(name, column) }
 	for heading, to := range c {
-		if to != nil && strings.EqualFold(*to, column) {
+		if to != nil && slices.ContainsFunc(t.FilledColumns(*to), isColumn) {
 			return heading, true
 		}
 	}
@@ -39,18 +42,43 @@ func (m *Move) target(name string) (string, bool) {
 // addDisplaced lists the headings that have found their column by its name, if a mapped column takes that name. When si
 // becomes glu, the heading glu would otherwise compete with the one that is mapped to si.
 func (m *Move) addDisplaced(columns columnMap, occurs func(heading string) bool) {
-	for _, to := range slices.Collect(maps.Values(columns)) {
-		for to != nil {
-			name, ok := m.rename(*to)
-			_, mapped := columns.headingOf(name)
+	var filled []string
+	for _, to := range columns {
+		if to != nil {
+			filled = append(filled, m.From.FilledColumns(*to)...)
+		}
+	}
+
+	for _, column := range filled {
+		for {
+			name, ok := m.rename(column)
+			_, mapped := columns.headingOf(m.From, name)
 			filledByName := ok && !mapped && !columns.has(name) && m.From.Column(name) >= 0
 			if !filledByName || !occurs(name) {
 				break
 			}
 			columns[name] = &name
-			to = &name // its own column may displace the next
+			column = name // its own column may displace the next
 		}
 	}
+}
+
+// rewriteTarget returns the next target of a mapping's entry, or else the column that is gone. A reference range needs
+// both of its columns, since the other one alone would get the whole cell.
+func (m *Move) rewriteTarget(to string) (next, gone string) {
+	columns := m.From.FilledColumns(to)
+	for i, column := range columns {
+		var ok bool
+		if columns[i], ok = m.target(column); !ok {
+			return "", column
+		}
+	}
+
+	next = strings.Join(columns, schema.RangeSeparator)
+	if !slices.Equal(m.To.FilledColumns(next), columns) { // the new names would be read in another way
+		return "", to
+	}
+	return next, ""
 }
 
 // rewriteColumnMap forgets a heading whose column is gone, so that the table's policy on unknown columns decides.
@@ -60,12 +88,13 @@ func (m *Move) rewriteColumnMap(columns columnMap) (lost []string) {
 		if to == nil {
 			continue
 		}
-		if next, ok := m.target(*to); ok {
+		next, gone := m.rewriteTarget(*to)
+		if gone == "" {
 			columns[heading] = &next
 			continue
 		}
 
-		lost = append(lost, "column "+*to)
+		lost = append(lost, "column "+gone)
 		delete(columns, heading)
 		if m.To.Column(heading) >= 0 { // it would fill that other column
 			columns[heading] = nil
@@ -121,7 +150,7 @@ func (m *Move) rewriteDateFormats(list string, columns columnMap) string {
 	for item := range strings.SplitSeq(list, "|") {
 		name, pattern, _ := strings.Cut(item, ":")
 		name = strings.TrimSpace(name)
-		heading, mapped := columns.headingOf(name)
+		heading, mapped := columns.headingOf(m.From, name)
 
 		switch next, ok := m.target(name); {
 		case !ok && mapped:

@@ -56,6 +56,12 @@ func TestRewrite(t *testing.T) {
 		{"mapping", `{"columns":{"X":"a"}}`, namesake, `{"columns":{}}`, true},
 		{"mapping", `{"columns":{"b":"a"}}`, namesake, `{"columns":{"b":null}}`, true},
 		{"mapping", `{"columns":{"X":"a","Y":"b"}}`, earlier, `{"columns":{"X":"old","Y":"b"}}`, false},
+		{"mapping", `{"columns":{"X":"a..b"}}`, swapped, `{"columns":{"X":"b..a"}}`, false},
+		{"mapping", `{"columns":{"X":"a..b"}}`, other, `{"columns":{"X":"a..b"}}`, false},
+		{"mapping", `{"columns":{"X":"a..b"}}`, namesake, `{"columns":{}}`, true},
+		{"mapping", `{"columns":{"X":"a..b"}}`, table(1, 3, "lo.", "b"), `{"columns":{"X":"lo...b"}}`, false},
+		{"mapping", `{"columns":{"X":"a..b"}}`, table(1, 3, "a", "b", "a..b"), `{"columns":{}}`, true},
+		{"mapping", `{"columns":{"X":"a"}}`, table(1, 3, "c..b", "b"), `{"columns":{"X":"c..b"}}`, false},
 		{"remembered-columns", remembered, swapped, `{"headers":[{"columns":{"X":"b"},"next_column":3}]}`, false},
 		{
 			"remembered-columns", `{"headers":[{"columns":{"X":"a"},"header":["X","b"]}]}`, swapped,

@@ -10,7 +10,8 @@ const limitPattern = `([-+−]?(?:\d+(?:[.,]\d+)*|[.,]\d+))`
 var (
 	closedRange = regexp.MustCompile(`(?i)^` + limitPattern + `\s*(?:-|–|—|~|\.\.\.?|…|to|bis|tot|à|a)\s*` +
 		limitPattern + `$`)
-	openRange = regexp.MustCompile(`(?i)^(?:(<=?|≤|=<|< ?or ?=|up to|bis)|>=?|≥|=>|> ?or ?=|ab)\s*` + limitPattern + `$`)
+	openRange = regexp.MustCompile(`(?i)^(?:(<=?|≤|=<|< ?or ?=|up to|bis)|>=?|≥|=>|> ?or ?=|ab)\s*` +
+		limitPattern + `$`)
 )
 
 // SplitRange returns the limits in a reference range such as 3.5-5.1, (70 - 100), <5 or >=60, as the cell spells them.

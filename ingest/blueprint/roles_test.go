@@ -35,8 +35,8 @@ func export(columns string) string {
 		cells := map[string]string{
 			"patient": fmt.Sprint("M", 4100+person), "names": fmt.Sprintf("Ona%c Berg%[1]c", 'a'+person),
 			"single": fmt.Sprint("M", 4100+i), "register": fmt.Sprint(73000000 + 911*i),
-			"taken":    fmt.Sprintf("2025-01-%02d 06:%02d", 2+visit, 10+visit),
-			"later":    fmt.Sprintf("2025-01-%02d 09:%02d", 2+visit, 10+visit),
+			"taken":    fmt.Sprintf("2025-01-%02d 06:%02d", 2+visit*5/4, 10+visit),
+			"later":    fmt.Sprintf("2025-01-%02d 09:%02d", 2+visit*5/4, 10+visit),
 			"admitted": fmt.Sprintf("2024-%02d-11", 1+person), "exported": "2025-02-03",
 			"test": test.code, "loinc": test.loinc, "panel": test.panel, "unit": test.unit, "empty": "",
 			"range": test.limits, "low": low, "high": high, "value": reported, "number": number, "plain": plain,
@@ -135,10 +135,10 @@ func TestStatusIsFollowedUnderAnyHeading(t *testing.T) {
 func TestSampleWithAColumnForEachTest(t *testing.T) {
 	file := "patient_id,collected,age,Urea (mg/dL),Platelet count,Platelet unit,VAN_NM,Flu test,Ferritin\n"
 	for i := range 20 {
-		file += fmt.Sprintf("M%d,2025-01-%02d 06:30,%d,2%[1]d.5,2%02[1]d,G/L,0%[1]d,negative,\n", i%9, 1+i, 30+i%9)
+		file += fmt.Sprintf("M%d,2025-01-%02d 06:30,%d,2%[1]d.5,2%02[1]d,G/L,0%[1]d,negative,\n", i%9, 1+i*3/2, 30+i%9)
 	}
 	p := setUp(t, file)
-	p.send(file, january, "")
+	p.send(file, january, "leading zeros")
 	p.wantRows("results", "M", 80)
 	p.wantRows("results", `,3\d,Urea,2\d\.5000,NULL,NULL,mg/dL`, 20)
 	p.wantRows("results", `Platelet count,2\d\d\.0000,NULL,NULL,G/L`, 20)

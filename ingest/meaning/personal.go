@@ -58,7 +58,7 @@ func (a *Assignment) Identifies(index int, isText bool) string {
 		return "holds names, addresses or phone numbers"
 	case patient != nil && c != patient && (isText || c.mostly(longNumberCell)) && c.singlesOut(patient):
 		return "each patient has a value of their own"
-	case patient != nil && role == NoRole && c.numbersPatients(patient):
+	case patient != nil && c != patient && c.numbersPatients(patient):
 		return "a second identifier of the patient"
 	}
 	return ""

@@ -63,7 +63,7 @@ var phrases = [roleCount][]phrase{
 		{aSample | aTime, noConcept, 0.9},
 		{aTime, anObservation | aTest, 0.7},
 	},
-	Sign: {{aSign, aValue | ofResult | aCode, 1}},
+	Sign: {{aSign, aValue | ofResult | aCode, 1}, {aSign | aCode | anID, noConcept, 1}},
 	Value: {
 		// The result as it was reported comes before its numeric copy, which lacks signs and words.
 		{aValue, ofResult | aReport | aSampling, 1},

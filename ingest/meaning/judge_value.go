@@ -2,6 +2,7 @@ package meaning
 
 import (
 	"math"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
 )
@@ -96,6 +97,9 @@ func (c *column) holdsSigns(fraction float64) bool {
 
 // limitsOf returns the numbers in a reference range. A limit that it lacks is infinite.
 func limitsOf(cell string) (low, high float64, ok bool) {
+	if at := strings.LastIndexByte(cell, ' '); at > 0 && IsUnit(cell[at+1:]) {
+		cell = cell[:at]
+	}
 	lowText, highText, ok := convert.SplitRange([]byte(cell))
 	low, high = math.Inf(-1), math.Inf(1)
 	if lowText != nil {

@@ -1,0 +1,364 @@
+package blueprint_test
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/ingesttest"
+	"github.com/assaydb/assay/ingest/meaning"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// outcome is what became of one export. Without a refusal and without faults, it is right.
+type outcome struct {
+	asked   []string // roles
+	roles   string   // which column got which role
+	refusal error
+	faults  []string // differences between the table and the known results
+	leaks   []string // columns that identify the patient, and were kept
+}
+
+// checkSystems sets up a table from each export, and logs the score. A refusal lowers the score, but is no failure.
+func checkSystems(t *testing.T, systems []system) {
+	var exports []export
+	for i, s := range systems {
+		exports = append(exports, s.exports(i)...)
+	}
+
+	score := map[string]int{}
+	for _, e := range exports {
+		t.Run(e.name+"/"+e.variant, func(t *testing.T) {
+			o := e.follow(t)
+			report := fmt.Sprintf("asked %v; %s", o.asked, o.roles)
+			if e.unseen {
+				score["files of unseen layouts"]++
+			}
+			switch {
+			case o.refusal != nil:
+				score["refused"]++
+				t.Logf("refused: %v; %s", o.refusal, report)
+			case len(o.faults) > 0:
+				score["silently wrong"]++
+				t.Errorf("silently wrong: %s; %s", strings.Join(o.faults, "; "), report)
+			case len(o.asked) > 1:
+				score["right with more questions"]++
+				t.Logf("right: %s", report)
+			default:
+				score["right with at most one question"]++
+			}
+			if len(o.leaks) > 0 {
+				score["keep an identifier"]++
+				t.Errorf("identifying columns are kept: %v", o.leaks)
+			}
+		})
+	}
+	for _, what := range slices.Sorted(maps.Keys(score)) {
+		t.Logf("score: %d %s", score[what], what)
+	}
+}
+
+// follow accepts the proposal to the letter, and answers its questions truthfully.
+func (e export) follow(t *testing.T) (o outcome) {
+	file := e.file()
+	opts := ingest.Options{Options: dialect.Options{DetectPreset: true}}
+	sniffed := ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(file), opts))
+	b := blueprint.Propose(sniffed, nil)
+
+	// A blueprint may respell headings, so columns are matched by position.
+	var headings []string
+	for _, c := range b.Columns {
+		if !c.Added {
+			headings = append(headings, c.Heading)
+		}
+	}
+	if len(headings) != len(e.fields) {
+		t.Fatalf("the file has %d columns, but the proposal has %q", len(e.fields), headings)
+	}
+	fieldOf := func(heading string) exportColumn {
+		if i := slices.Index(headings, heading); i >= 0 {
+			return e.fields[i]
+		}
+		return exportColumn{heading: heading}
+	}
+
+	chosen := map[meaning.Role]string{}
+	for {
+		i := slices.IndexFunc(b.Questions, func(q blueprint.Question) bool { return !slices.Contains(o.asked, q.Role) })
+		if i < 0 {
+			break
+		}
+		role := b.Questions[i].Role
+		o.asked = append(o.asked, role)
+		chosen[blueprint.Roles()[role]] = "" // the layout has no such column
+		if at := e.answer(role, fieldOf(b.Measure.Value)); at >= 0 {
+			chosen[blueprint.Roles()[role]] = headings[at]
+		}
+		b = blueprint.Propose(sniffed, chosen)
+	}
+
+	o.roles = describeRoles(b, fieldOf)
+	patient := fieldOf(b.Patient)
+	for _, c := range b.Columns {
+		field := fieldOf(c.Heading)
+		isSecondNumber := field.role == "patient" && field != patient && b.Patient != ""
+		if c.Name != "" && (field.role == "secret" || isSecondNumber) {
+			o.leaks = append(o.leaks, field.heading+"="+field.cell)
+		}
+	}
+	if patient.role != "patient" {
+		patient = e.fields[e.position("patient")]
+	}
+
+	rows, err := loadAsProposed(t, b, file)
+	if err != nil {
+		o.refusal = err
+		return o
+	}
+	o.faults = e.compare(rows, e.results, patient)
+	if len(o.faults) > 0 && e.position("si_value") >= 0 {
+		var converted []knownResult
+		for _, r := range e.results {
+			converted = append(converted, r.inSI())
+		}
+		if faults := e.compare(rows, converted, patient); len(faults) < len(o.faults) {
+			o.faults = faults
+		}
+	}
+	return o
+}
+
+// answer returns the position of the column that truly has a role, or -1. A unit or limit goes with the value.
+func (e export) answer(role string, value exportColumn) int {
+	if at := e.position("si_" + role); at >= 0 && value.role == "si_value" {
+		return at
+	}
+	if at := e.position("range"); at >= 0 && strings.HasPrefix(role, "ref_") {
+		return at
+	}
+	return e.position(role)
+}
+
+func describeRoles(b *blueprint.Blueprint, fieldOf func(string) exportColumn) string {
+	var parts []string
+	add := func(role, heading string) {
+		if field := fieldOf(heading); heading != "" {
+			parts = append(parts, role+":"+field.heading+"="+field.cell)
+		}
+	}
+	add("patient", b.Patient)
+	add("time", b.Measure.Time)
+	add("test", b.Measure.Test)
+	add("value", b.Measure.Value)
+	add("unit", b.Measure.Unit)
+	add("low", b.Measure.RefLow)
+	add("high", b.Measure.RefHigh)
+	for _, c := range b.Columns {
+		if c.PartOf != "" {
+			add("part", c.Heading)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// storedResult has the cells of a row by their roles. NULL is empty.
+type storedResult struct{ patient, time, test, value, unit, low, high string }
+
+// loadAsProposed returns an error for any refusal that the steward would notice.
+func loadAsProposed(t *testing.T, b *blueprint.Blueprint, file string) ([]storedResult, error) {
+	if err := b.Resolve(); err != nil {
+		return nil, err
+	}
+	if !b.HasMeasure() {
+		return nil, errors.New("no table of results")
+	}
+	p := &platform{ingesttest.New(t), t}
+	if _, err := tables.Put(t.Context(), p.Committer(), "results", b.Definition()); err != nil {
+		return nil, err
+	}
+	table, _ := p.Log.Snapshot().Table("results")
+	if err := b.Settle(t.Context(), p.Committer(), table); err != nil {
+		return nil, err
+	}
+
+	r, err := p.try(file, march)
+	if err != nil {
+		return nil, err
+	}
+	if r.Rejected > 0 {
+		return nil, fmt.Errorf("%d of %d lines are rejected", r.Rejected, r.RecordsIn)
+	}
+	if r.State == receipt.StateHeld {
+		ingesttest.Must(p.Approve(t.Context(), r.DeliveryID, "steward", txn.Choices{}))
+	}
+	return p.storedResults(b), nil
+}
+
+func (p *platform) storedResults(b *blueprint.Blueprint) []storedResult {
+	table, _ := p.Log.Snapshot().Table("results")
+	var segments []schema.Segment
+	for s := range p.Log.Snapshot().Segments(table.ID) {
+		segments = append(segments, *s)
+	}
+	var columns []uint32
+	for _, c := range table.Columns {
+		columns = append(columns, c.ID)
+	}
+
+	var rows []storedResult
+	err := p.Writer().Rows().Read(p.t.Context(), table, columns, segments, func(read *batch.Batch) {
+		for row := range read.Len {
+			cell := func(name string) string {
+				i := slices.IndexFunc(table.Columns, func(c schema.Column) bool { return strings.EqualFold(c.Name, name) })
+				if i < 0 || read.Cols[i].Value(row).Null {
+					return ""
+				}
+				return read.Cols[i].Value(row).String()
+			}
+			m := b.Measure
+			value := strings.TrimPrefix(cell(schema.ComparatorRole.Name(m.Value)), "=") + cell(m.Value)
+			if cell(m.Value) == "" {
+				value = cell(schema.TextRole.Name(m.Value))
+			}
+			rows = append(rows, storedResult{
+				cell(b.Patient), canonicalTime(cell(m.Time)), cell(m.Test), canonical(value), cell(m.Unit),
+				canonical(cell(m.RefLow)), canonical(cell(m.RefHigh)),
+			})
+		}
+	})
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return rows
+}
+
+// canonical removes differences of case and trailing zeros: "<0.50" becomes "<0.5".
+func canonical(value string) string {
+	digits := strings.TrimPrefix(value, "<")
+	number, err := strconv.ParseFloat(digits, 64)
+	if err != nil {
+		return strings.ToLower(value)
+	}
+	return strings.TrimSuffix(value, digits) + strconv.FormatFloat(number, 'f', -1, 64)
+}
+
+// canonicalTime cuts a stored time to seconds, and midnight to its day. No known result is taken at midnight.
+func canonicalTime(stored string) string {
+	stored = strings.Replace(stored[:min(len(stored), len(time.DateTime))], "T", " ", 1)
+	return strings.TrimSuffix(stored, " 00:00:00")
+}
+
+// expected returns the row that a result should become. A table may store the day alone, and a unit's number as its
+// unit; sample shows whether it does.
+func (e export) expected(r knownResult, patient exportColumn, sample []storedResult) storedResult {
+	want := storedResult{patient: e.cell(patient, r), test: r.code, value: canonical(r.value())}
+	if e.position("time") >= 0 {
+		want.time = r.taken.Format(time.DateOnly)
+		if len(sample[0].time) > len(time.DateOnly) {
+			want.time = r.taken.Format(time.DateTime)
+		}
+	}
+
+	hasUnits := slices.ContainsFunc(sample, func(row storedResult) bool { return row.unit != "" })
+	if e.position("unit") >= 0 {
+		want.unit = r.unit
+	} else if at := e.position("unit_id"); at >= 0 && hasUnits {
+		want.unit = e.cell(e.fields[at], r)
+	}
+	if e.position("ref_low") >= 0 || e.position("range") >= 0 {
+		want.low, want.high = canonical(r.low), canonical(r.high)
+	}
+	return want
+}
+
+// compare returns the differences between the stored rows and the known results.
+func (e export) compare(rows []storedResult, known []knownResult, patient exportColumn) (faults []string) {
+	if len(rows) != len(known) {
+		return []string{fmt.Sprintf("%d rows for %d results", len(rows), len(known))}
+	}
+	var wanted []storedResult
+	for _, r := range known {
+		wanted = append(wanted, e.expected(r, patient, rows))
+	}
+
+	// Each role is first compared alone, which names the one that is wrong.
+	for _, role := range []struct {
+		name string
+		of   func(storedResult) string
+	}{
+		{"patient", func(r storedResult) string { return r.patient }},
+		{"time", func(r storedResult) string { return r.time }},
+		{"value", func(r storedResult) string { return r.value }},
+		{"unit", func(r storedResult) string { return r.unit }},
+		{"range", func(r storedResult) string { return r.low + ".." + r.high }},
+	} {
+		if missing := missingCells(rows, wanted, role.of); len(missing) > 0 {
+			surplus := missingCells(wanted, rows, role.of)
+			faults = append(faults, fmt.Sprintf("%s in %d rows, such as %q for %q",
+				role.name, len(missing), surplus[0], missing[0]))
+		}
+	}
+	if len(faults) > 0 {
+		return faults
+	}
+	return compareRows(rows, wanted)
+}
+
+// missingCells returns the wanted cells that the rows lack, counting repeats.
+func missingCells(rows, wanted []storedResult, cell func(storedResult) string) (missing []string) {
+	stored := map[string]int{}
+	for _, row := range rows {
+		stored[cell(row)]++
+	}
+	for _, want := range wanted {
+		stored[cell(want)]--
+		if stored[cell(want)] < 0 {
+			missing = append(missing, cell(want))
+		}
+	}
+	return missing
+}
+
+// compareRows accepts any spelling of the tests that divides the results as the true tests do.
+func compareRows(rows, wanted []storedResult) []string {
+	trueTests := map[storedResult]string{}
+	unmatched := map[storedResult]int{} // without times, a patient can have the same result twice
+	for _, want := range wanted {
+		test := want.test
+		want.test = ""
+		trueTests[want] = test
+		unmatched[want]++
+	}
+
+	storedAs, meant := map[string]string{}, map[string]string{}
+	for _, row := range rows {
+		stored := row.test
+		row.test = ""
+		test := trueTests[row]
+		unmatched[row]--
+		switch {
+		case unmatched[row] < 0:
+			return []string{fmt.Sprintf("%v is no known result", row)}
+		case stored == "":
+			return []string{"test " + test + " is NULL"}
+		case storedAs[test] != "" && storedAs[test] != stored:
+			return []string{fmt.Sprintf("test %s is both %q and %q", test, storedAs[test], stored)}
+		case meant[stored] != "" && meant[stored] != test:
+			return []string{fmt.Sprintf("test %q is both %s and %s", stored, meant[stored], test)}
+		}
+		storedAs[test], meant[stored] = stored, test
+	}
+	return nil
+}

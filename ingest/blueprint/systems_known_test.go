@@ -1,0 +1,231 @@
+package blueprint_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// analyte is a test of the known results. Its values are drawn between least and most.
+type analyte struct {
+	code, name, loinc, panel string
+	unit, low, high          string
+	least, most              float64
+	places                   int
+	detectionLimit           float64 // a smaller value is reported as "<" and this limit
+	siUnit                   string  // empty if unit is the SI unit
+	siFactor                 float64
+}
+
+func (a analyte) isQualitative() bool { return a.most == 0 }
+
+func analytes() []analyte {
+	return []analyte{
+		{"NA", "Sodium", "2951-2", "Basic metabolic panel", "mmol/L", "135", "145", 130, 149, 0, 0, "", 0},
+		{"K", "Potassium", "2823-3", "Basic metabolic panel", "mmol/L", "3.5", "5.1", 3.1, 5.6, 1, 0, "", 0},
+		{"CREAT", "Creatinine", "2160-0", "Basic metabolic panel", "mg/dL", "0.6", "1.2", 0.5, 1.9, 2, 0, "umol/L", 88.4},
+		{"GLUC", "Glucose", "2345-7", "Basic metabolic panel", "mg/dL", "70", "99", 62, 160, 0, 0, "mmol/L", 0.0555},
+		{"HGB", "Hemoglobin", "718-7", "Blood count", "g/dL", "12", "16", 9.5, 17, 1, 0, "g/L", 10},
+		{"PLAT", "Platelets", "", "Blood count", "10*9/L", "150", "400", 110, 460, 0, 0, "", 0},
+		{"CRP", "C-reactive protein", "1988-5", "Infection screen", "mg/L", "0", "5", -3, 9, 1, 0.5, "", 0},
+		{code: "HBSAG", name: "Hepatitis B surface antigen", loinc: "5196-1", panel: "Infection screen"},
+	}
+}
+
+// knownResult is one result as it truly is. Patients, visits and tests are counted from 0.
+type knownResult struct {
+	analyte
+	serial, patient, visit, test int
+	isFirstVisit                 bool
+	taken, reported              time.Time
+	sign, number, word           string
+}
+
+// knownResults returns about 200 results of 25 patients in March 2025. The values of one visit all differ, so that
+// patient, time and value identify a stored row without its test.
+func knownResults() []knownResult {
+	random := rand.New(rand.NewPCG(105, 1))
+	var results []knownResult
+	visit := 0
+	for patient := range 25 {
+		for nth := range 1 + patient%3 {
+			day := 2 + 8*nth + random.IntN(8)
+			taken := time.Date(2025, time.March, day, 6+random.IntN(11), random.IntN(60), 0, 0, time.UTC)
+			isOrdered := map[string]bool{
+				"Basic metabolic panel": visit%5 < 3, "Blood count": visit%2 == 0, "Infection screen": visit%5 >= 3,
+			}
+			isUsed := map[string]bool{}
+			for test, a := range analytes() {
+				if !isOrdered[a.panel] {
+					continue
+				}
+				r := knownResult{analyte: a, serial: len(results), patient: patient, visit: visit, test: test, taken: taken}
+				r.isFirstVisit = nth == 0
+				r.reported = taken.Add(time.Duration(40+random.IntN(900)) * time.Minute)
+				for r.draw(random); isUsed[r.value()]; {
+					r.draw(random)
+				}
+				isUsed[r.value()] = true
+				results = append(results, r)
+			}
+			visit++
+		}
+	}
+	return results
+}
+
+func (r *knownResult) draw(random *rand.Rand) {
+	if r.isQualitative() {
+		r.word = []string{"Negative", "Negative", "Positive"}[random.IntN(3)]
+		return
+	}
+
+	value := r.least + random.Float64()*(r.most-r.least)
+	r.sign = ""
+	if value < r.detectionLimit {
+		r.sign, value = "<", r.detectionLimit
+	}
+	r.number = strconv.FormatFloat(value, 'f', r.places, 64)
+}
+
+func (r knownResult) value() string { return r.sign + r.number + r.word }
+
+// inSI returns the result with its value and limits converted.
+func (r knownResult) inSI() knownResult {
+	if r.siUnit == "" {
+		return r
+	}
+	r.unit = r.siUnit
+	for _, cell := range []*string{&r.number, &r.low, &r.high} {
+		*cell = strconv.FormatFloat(numberIn(*cell)*r.siFactor, 'f', 2, 64)
+	}
+	return r
+}
+
+func numberIn(cell string) float64 {
+	number, _ := strconv.ParseFloat(cell, 64)
+	return number
+}
+
+// byKind chooses among the words for a plain number, a number after "<", and a qualitative result.
+func (r knownResult) byKind(words []string) string {
+	switch {
+	case r.word != "":
+		return words[2]
+	case r.sign != "":
+		return words[1]
+	}
+	return words[0]
+}
+
+// byFlag chooses among the words for a normal, a low and a high result.
+func (r knownResult) byFlag(words []string) string {
+	switch {
+	case r.word != "":
+	case numberIn(r.number) < numberIn(r.low):
+		return words[1]
+	case numberIn(r.number) > numberIn(r.high):
+		return words[2]
+	}
+	return words[0]
+}
+
+// field returns the text for a placeholder such as {unit}, {patient:7000} or {flag:N,L,H}. The argument of a counter
+// is its first number.
+func (r knownResult) field(placeholder, timeFormat string) string {
+	name, argument, _ := strings.Cut(placeholder, ":")
+	words := strings.Split(argument, ",")
+	counted := func(n int) string { return strconv.Itoa(int(numberIn(argument)) + n) }
+	format := func(t time.Time) string {
+		if argument != "" {
+			return t.Format(argument)
+		}
+		return t.Format(timeFormat)
+	}
+	ifNumeric := func(text string) string { return r.byKind([]string{text, text, ""}) }
+	admitted := time.Date(2025, time.March, 1+r.patient%2, 0, 7*r.patient, 0, 0, time.UTC)
+
+	switch name {
+	case "serial":
+		return counted(r.serial)
+	case "patient":
+		return counted(r.patient * 7919 % 9973)
+	case "visit":
+		return counted(r.visit * 37)
+	case "order":
+		return counted(r.visit*20 + len(r.panel)%10)
+	case "test":
+		return counted(r.test * r.test * 13)
+	case "line": // within the panel
+		return strconv.Itoa([]int{1, 2, 3, 4, 1, 2, 1, 2}[r.test])
+	case "word_id": // for Negative and Positive
+		return map[string]string{"Negative": words[0], "Positive": words[len(words)-1]}[r.word]
+	case "panel_id":
+		return counted(len(r.panel))
+	case "unit_id":
+		return ifNumeric(counted(len(r.unit)*100 + int((r.unit + " ")[0])))
+	case "staff":
+		return counted(r.visit * 5 % 7)
+	case "patient_uuid":
+		return uuidOf(r.patient)
+	case "visit_uuid":
+		return uuidOf(1000 + r.visit)
+	case "person":
+		family := []string{"Miller", "Okafor", "Schmidt", "Garcia", "Nguyen", "Rossi", "Dubois"}
+		given := []string{"Anna", "James", "Maria", "Peter", "Fatima"}
+		return family[r.patient%7] + ", " + given[r.patient%5]
+	case "sex":
+		return []string{"F", "M"}[r.patient%2]
+	case "age":
+		return strconv.Itoa(24 + r.patient*17%60)
+	case "taken":
+		return format(r.taken)
+	case "reported":
+		return format(r.reported)
+	case "ordered":
+		return format(r.taken.Add(-time.Duration(20+r.visit*97%800) * time.Minute))
+	case "admitted":
+		return format(admitted)
+	case "exported":
+		return format(time.Date(2025, time.April, 2, 3, 0, 0, 0, time.UTC))
+	case "taken_offset":
+		return strconv.Itoa(int(r.taken.Sub(admitted).Minutes()))
+	case "reported_offset":
+		return strconv.Itoa(int(r.reported.Sub(admitted).Minutes()))
+	case "day":
+		return strconv.Itoa(r.taken.Day())
+	case "kind":
+		return r.byKind(words)
+	case "flag":
+		return r.byFlag(words)
+	case "plain": // the argument stands for any result that is not a plain number
+		return r.byKind([]string{r.number, argument, argument})
+	case "range":
+		return ifNumeric(r.low + "-" + r.high)
+	case "si":
+		return r.inSI().field(argument, timeFormat)
+	case "upper":
+		return strings.ToUpper(r.field(argument, timeFormat))
+	case "lower":
+		return strings.ReplaceAll(strings.ToLower(r.field(argument, timeFormat)), " ", "_")
+	case "comma":
+		return strings.ReplaceAll(r.field(argument, timeFormat), ".", ",")
+	}
+
+	text, ok := map[string]string{
+		"code": r.code, "name": r.name, "loinc": r.loinc, "panel": r.panel, "unit": r.unit, "low": r.low, "high": r.high,
+		"value": r.value(), "number": r.number, "sign": r.sign, "word": r.word,
+	}[name]
+	if !ok {
+		panic("BUG: unknown placeholder " + placeholder)
+	}
+	return text
+}
+
+func uuidOf(seed int) string {
+	random := rand.New(rand.NewPCG(uint64(seed), 2))
+	hex := fmt.Sprintf("%016x%016x", random.Uint64(), random.Uint64())
+	return strings.Join([]string{hex[:8], hex[8:12], hex[12:16], hex[16:20], hex[20:]}, "-")
+}

@@ -221,7 +221,8 @@ func (p *platform) storedResults(b *blueprint.Blueprint) []storedResult {
 	err := p.Writer().Rows().Read(p.t.Context(), table, columns, segments, func(read *batch.Batch) {
 		for row := range read.Len {
 			cell := func(name string) string {
-				i := slices.IndexFunc(table.Columns, func(c schema.Column) bool { return strings.EqualFold(c.Name, name) })
+				isNamed := func(c schema.Column) bool { return strings.EqualFold(c.Name, name) }
+				i := slices.IndexFunc(table.Columns, isNamed)
 				if i < 0 || read.Cols[i].Value(row).Null {
 					return ""
 				}

@@ -23,10 +23,10 @@ func (a analyte) isQualitative() bool { return a.most == 0 }
 
 func analytes() []analyte {
 	return []analyte{
-		{"NA", "Sodium", "2951-2", "Basic metabolic panel", "mmol/L", "135", "145", 130, 149, 0, 0, "", 0},
-		{"K", "Potassium", "2823-3", "Basic metabolic panel", "mmol/L", "3.5", "5.1", 3.1, 5.6, 1, 0, "", 0},
-		{"CREAT", "Creatinine", "2160-0", "Basic metabolic panel", "mg/dL", "0.6", "1.2", 0.5, 1.9, 2, 0, "umol/L", 88.4},
-		{"GLUC", "Glucose", "2345-7", "Basic metabolic panel", "mg/dL", "70", "99", 62, 160, 0, 0, "mmol/L", 0.0555},
+		{"NA", "Sodium", "2951-2", "Metabolic panel", "mmol/L", "135", "145", 130, 149, 0, 0, "", 0},
+		{"K", "Potassium", "2823-3", "Metabolic panel", "mmol/L", "3.5", "5.1", 3.1, 5.6, 1, 0, "", 0},
+		{"CREAT", "Creatinine", "2160-0", "Metabolic panel", "mg/dL", "0.6", "1.2", 0.5, 1.9, 2, 0, "umol/L", 88.4},
+		{"GLUC", "Glucose", "2345-7", "Metabolic panel", "mg/dL", "70", "99", 62, 160, 0, 0, "mmol/L", 0.0555},
 		{"HGB", "Hemoglobin", "718-7", "Blood count", "g/dL", "12", "16", 9.5, 17, 1, 0, "g/L", 10},
 		{"PLAT", "Platelets", "", "Blood count", "10*9/L", "150", "400", 110, 460, 0, 0, "", 0},
 		{"CRP", "C-reactive protein", "1988-5", "Infection screen", "mg/L", "0", "5", -3, 9, 1, 0.5, "", 0},
@@ -54,14 +54,15 @@ func knownResults() []knownResult {
 			day := 2 + 8*nth + random.IntN(8)
 			taken := time.Date(2025, time.March, day, 6+random.IntN(11), random.IntN(60), 0, 0, time.UTC)
 			isOrdered := map[string]bool{
-				"Basic metabolic panel": visit%5 < 3, "Blood count": visit%2 == 0, "Infection screen": visit%5 >= 3,
+				"Metabolic panel": visit%5 < 3, "Blood count": visit%2 == 0, "Infection screen": visit%5 >= 3,
 			}
 			isUsed := map[string]bool{}
 			for test, a := range analytes() {
 				if !isOrdered[a.panel] {
 					continue
 				}
-				r := knownResult{analyte: a, serial: len(results), patient: patient, visit: visit, test: test, taken: taken}
+				r := knownResult{analyte: a, serial: len(results), patient: patient, visit: visit, test: test}
+				r.taken = taken
 				r.isFirstVisit = nth == 0
 				r.reported = taken.Add(time.Duration(40+random.IntN(900)) * time.Minute)
 				for r.draw(random); isUsed[r.value()]; {
@@ -155,7 +156,7 @@ func (r knownResult) field(placeholder, timeFormat string) string {
 	case "visit":
 		return counted(r.visit * 37)
 	case "order":
-		return counted(r.visit*20 + len(r.panel)%10)
+		return counted(r.visit*20 + len(r.panel))
 	case "test":
 		return counted(r.test * r.test * 13)
 	case "line": // within the panel
@@ -215,7 +216,8 @@ func (r knownResult) field(placeholder, timeFormat string) string {
 	}
 
 	text, ok := map[string]string{
-		"code": r.code, "name": r.name, "loinc": r.loinc, "panel": r.panel, "unit": r.unit, "low": r.low, "high": r.high,
+		"code": r.code, "name": r.name, "loinc": r.loinc, "panel": r.panel,
+		"unit": r.unit, "low": r.low, "high": r.high,
 		"value": r.value(), "number": r.number, "sign": r.sign, "word": r.word,
 	}[name]
 	if !ok {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,6 +42,13 @@ func checkSystems(t *testing.T, systems []system) {
 	score := map[string]int{}
 	for _, e := range exports {
 		t.Run(e.name+"/"+e.variant, func(t *testing.T) {
+			defer func() { // the other files still get their score
+				if cause := recover(); cause != nil {
+					score["crashed"]++
+					t.Errorf("panic: %v\n%s", cause, debug.Stack())
+				}
+			}()
+
 			o := e.follow(t)
 			report := fmt.Sprintf("asked %v; %s", o.asked, o.roles)
 			if e.unseen {

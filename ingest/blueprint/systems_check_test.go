@@ -34,7 +34,7 @@ type outcome struct {
 
 // checkSystems sets up a table from each export, and logs the score. A refusal lowers the score, but is no failure.
 func checkSystems(t *testing.T, systems []system) {
-	var exports []export
+	var exports []systemFile
 	for i, s := range systems {
 		exports = append(exports, s.exports(i)...)
 	}
@@ -79,7 +79,7 @@ func checkSystems(t *testing.T, systems []system) {
 }
 
 // follow accepts the proposal to the letter, and answers its questions truthfully.
-func (e export) follow(t *testing.T) (o outcome) {
+func (e systemFile) follow(t *testing.T) (o outcome) {
 	file := e.file()
 	opts := ingest.Options{Options: dialect.Options{DetectPreset: true}}
 	sniffed := ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(file), opts))
@@ -149,7 +149,7 @@ func (e export) follow(t *testing.T) (o outcome) {
 }
 
 // answer returns the position of the column that truly has a role, or -1. A unit or limit goes with the value.
-func (e export) answer(role string, value exportColumn) int {
+func (e systemFile) answer(role string, value exportColumn) int {
 	if at := e.position("si_" + role); at >= 0 && value.role == "si_value" {
 		return at
 	}
@@ -271,7 +271,7 @@ func canonicalTime(stored string) string {
 
 // expected returns the row that a result should become. A table may store the day alone, and a unit's number as its
 // unit; sample shows whether it does.
-func (e export) expected(r knownResult, patient exportColumn, sample []storedResult) storedResult {
+func (e systemFile) expected(r knownResult, patient exportColumn, sample []storedResult) storedResult {
 	want := storedResult{patient: e.cell(patient, r), test: r.code, value: canonical(r.value())}
 	if e.position("time") >= 0 {
 		want.time = r.taken.Format(time.DateOnly)
@@ -293,7 +293,7 @@ func (e export) expected(r knownResult, patient exportColumn, sample []storedRes
 }
 
 // compare returns the differences between the stored rows and the known results.
-func (e export) compare(rows []storedResult, known []knownResult, patient exportColumn) (faults []string) {
+func (e systemFile) compare(rows []storedResult, known []knownResult, patient exportColumn) (faults []string) {
 	if len(rows) != len(known) {
 		return []string{fmt.Sprintf("%d rows for %d results", len(rows), len(known))}
 	}

@@ -39,8 +39,8 @@ func parseColumns(spec string) []exportColumn {
 	return columns
 }
 
-// export is one file of a system.
-type export struct {
+// systemFile is one file of a system.
+type systemFile struct {
 	system
 	variant string
 	fields  []exportColumn
@@ -48,7 +48,7 @@ type export struct {
 }
 
 // exports returns the system's file in each variant. The seed decides the language and the shuffled order.
-func (s system) exports(seed int) []export {
+func (s system) exports(seed int) []systemFile {
 	results := slices.DeleteFunc(knownResults(), func(r knownResult) bool {
 		return s.numbersOnly && r.value() != r.number || s.wide && !r.isFirstVisit
 	})
@@ -61,7 +61,7 @@ func (s system) exports(seed int) []export {
 	}
 	empty := parseColumns("test_code= result= unit= patient_id= collection_date= remark=")
 
-	return []export{
+	return []systemFile{
 		{s, "plain", own, results},
 		{s, "decoys", surround(own, decoys), results},
 		{s, "empty", surround(own, empty), results},
@@ -146,11 +146,11 @@ func translate(own []exportColumn, language int) []exportColumn {
 }
 
 // position returns the index of the first column with a role, or -1.
-func (e export) position(role string) int {
+func (e systemFile) position(role string) int {
 	return slices.IndexFunc(e.fields, func(c exportColumn) bool { return c.role == role })
 }
 
-func (e export) cell(c exportColumn, r knownResult) string {
+func (e systemFile) cell(c exportColumn, r knownResult) string {
 	var text strings.Builder
 	for rest := c.cell; rest != ""; {
 		literal, after, found := strings.Cut(rest, "{")
@@ -165,7 +165,7 @@ func (e export) cell(c exportColumn, r knownResult) string {
 	return text.String()
 }
 
-func (e export) file() string {
+func (e systemFile) file() string {
 	lines := [][]string{nil}
 	for _, c := range e.fields {
 		lines[0] = append(lines[0], c.heading)

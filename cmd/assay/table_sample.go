@@ -91,7 +91,9 @@ func flagOf(role string) string { return strings.ReplaceAll(role, "_", "-") }
 func (f *sampleFlags) propose(sniffed *ingest.Sniffed) (*blueprint.Blueprint, error) {
 	chosen := map[meaning.Role]string{}
 	for name, role := range blueprint.Roles() {
-		chosen[role] = f.set.Lookup(flagOf(name)).Value.String()
+		if flag := f.set.Lookup(flagOf(name)); flag.Changed {
+			chosen[role] = flag.Value.String()
+		}
 	}
 	b := blueprint.Propose(sniffed, chosen)
 	b.Questions = slices.DeleteFunc(b.Questions, func(q blueprint.Question) bool { return f.set.Changed(flagOf(q.Role)) })

@@ -72,11 +72,13 @@ func (h uploadHandlers) withSample(w http.ResponseWriter, r *http.Request, answe
 
 func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 	return h.withSample(w, r, func(file *ingest.Sniffed) any {
-		return blueprint.Propose(file, map[meaning.Role]string{
-			meaning.Patient: paramsOf(r).text("patient_column"),
-			meaning.Test:    paramsOf(r).text("test_column"),
-			meaning.Value:   paramsOf(r).text("value_column"),
-		})
+		chosen := map[meaning.Role]string{}
+		for _, role := range []string{"patient", "test", "value"} {
+			if heading := paramsOf(r).text(role + "_column"); heading != "" {
+				chosen[blueprint.Roles()[role]] = heading
+			}
+		}
+		return blueprint.Propose(file, chosen)
 	})
 }
 

@@ -9,7 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Propose returns the blueprint that suits a file. chosen has the headings of the roles that a person has decided.
+// Propose returns the blueprint that suits a file. chosen has the headings of the roles that a person has decided, or
+// "" if no column is to have one.
 func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string) *Blueprint {
 	b := &Blueprint{}
 	var headings []string
@@ -21,6 +22,8 @@ func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string) *Blueprint {
 	for role, heading := range chosen {
 		if c := b.Column(heading); c != nil {
 			declared[role] = c.Heading
+		} else if heading == "" {
+			declared[role] = meaning.NoColumn
 		}
 	}
 	p := proposer{Blueprint: b, file: file, fields: meaning.Fields(headings, file.Rows)}

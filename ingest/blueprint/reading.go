@@ -133,15 +133,22 @@ func (b *Blueprint) resultsOf(file *ingest.Sniffed) (all []result) {
 	if plan.DropUnfilled(); !plan.HasMeasure() {
 		return nil
 	}
-	m, fields := plan.Measure, map[string]int{}
-	for i, c := range file.Columns {
-		fields[strings.ToLower(c.Name)] = i
+	var headings []string
+	for _, c := range file.Columns {
+		headings = append(headings, c.Name)
+	}
+	m, cells := plan.Measure, map[string][]string{}
+	for _, field := range meaning.Fields(headings, file.Rows) {
+		if c := plan.Column(field.Heading); c != nil && c.PartOf != "" && meaning.SpellSigns(field) != nil {
+			field.Cells = meaning.SpellSigns(field)
+		}
+		cells[strings.ToLower(field.Heading)] = field.Cells
 	}
 
-	for _, row := range file.Rows {
+	for row := range file.Rows {
 		cell := func(heading string) string {
-			if at, ok := fields[strings.ToLower(heading)]; ok && at < len(row) {
-				return strings.TrimSpace(row[at])
+			if column, ok := cells[strings.ToLower(heading)]; ok {
+				return column[row]
 			}
 			return ""
 		}
@@ -202,9 +209,6 @@ func limitsInWords(low, high string) string {
 
 // mergeCells shows what a load makes of a cell and its part.
 func mergeCells(whole, part string) string {
-	if sign, isConcept := convert.OperatorSign([]byte(part)); isConcept && (sign != "" || whole != "") {
-		part = sign
-	}
 	x, y := []byte(whole), []byte(part)
 	switch sign, isSign := convert.SignOf(y); {
 	case isSign && (sign == "" || sign == "="), whole != "" && convert.Outweighs(x, y):

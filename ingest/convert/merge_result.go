@@ -43,22 +43,3 @@ func roughNumber(cell []byte) (float64, bool) {
 	x, err := strconv.ParseFloat(string(bytes.Replace(cell, []byte(","), []byte("."), 1)), 64)
 	return x, err == nil && !math.IsNaN(x) && !math.IsInf(x, 0)
 }
-
-// OperatorSign returns the sign that a concept of OMOP's operator_concept_id stands for. The concept 0 is none.
-func OperatorSign(concept []byte) (sign string, ok bool) {
-	switch string(concept) {
-	case "0":
-		return "", true
-	case "4172703":
-		return "=", true
-	case "4171756":
-		return "<", true
-	case "4171754":
-		return "<=", true
-	case "4172704":
-		return ">", true
-	case "4171755":
-		return ">=", true
-	}
-	return "", false
-}

@@ -80,7 +80,7 @@ func (f *File) MergeFields(ch *csvscan.Chunk) {
 		f.padClocks(ch, group[0], group[1])
 		f.padClocks(ch, group[1], group[0])
 		for _, field := range group {
-			f.spellOperators(ch, field)
+			f.spellSigns(ch, field)
 		}
 		for i := range ch.Records {
 			rec := &ch.Records[i]
@@ -122,29 +122,26 @@ func (f *File) padClocks(ch *csvscan.Chunk, clock, date int) {
 	}
 }
 
-// spellOperators replaces the concepts of OMOP's operators by their signs, if a field has nothing else.
-func (f *File) spellOperators(ch *csvscan.Chunk, field int) {
-	var cells []*csvscan.Field
-	isOperator := strings.Contains(strings.ToLower(f.heading(field)), "operator") // its concepts may all be 0
-	for i := range ch.Records {
-		row := ch.Row(&ch.Records[i])
-		if len(row) < f.Width {
-			continue
-		}
-		sign, isConcept := convert.OperatorSign(ch.Bytes(row[field]))
-		if written, isSign := convert.SignOf(ch.Bytes(row[field])); isConcept {
-			cells, isOperator = append(cells, &row[field]), isOperator || sign != ""
-		} else if !isSign || written != "" {
-			return
+// spellSigns replaces the codes of signs in a field, such as OMOP's concepts, by those signs.
+func (f *File) spellSigns(ch *csvscan.Chunk, field int) {
+	fields := func(yield func(*csvscan.Field) bool) {
+		for i := range ch.Records {
+			if row := ch.Row(&ch.Records[i]); len(row) > field && !yield(&row[field]) {
+				return
+			}
 		}
 	}
-	if !isOperator {
+	codes := convert.SignCodes(f.heading(field), func(yield func([]byte) bool) {
+		fields(func(cell *csvscan.Field) bool { return yield(ch.Bytes(*cell)) })
+	})
+	if codes == nil {
 		return
 	}
-	for _, cell := range cells {
-		sign, _ := convert.OperatorSign(ch.Bytes(*cell))
-		ch.Data = append(ch.Data, sign...)
-		*cell = csvscan.NewField(len(ch.Data)-len(sign), len(ch.Data), cell.Quoted())
+	for cell := range fields {
+		if sign, isCode := codes[string(ch.Bytes(*cell))]; isCode {
+			ch.Data = append(ch.Data, sign...)
+			*cell = csvscan.NewField(len(ch.Data)-len(sign), len(ch.Data), cell.Quoted())
+		}
 	}
 }
 

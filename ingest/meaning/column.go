@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -39,12 +40,17 @@ type column struct {
 	counts  map[string]int // of the cells that are no placeholders
 	filled  int            // the sum of counts
 	numbers []float64      // by row; NaN where the cell is no number
+
+	hasSignCodes bool // its cells have been replaced by their signs
 }
 
 func examine(columns []Column) []*column {
 	all := make([]*column, len(columns))
 	for i := range columns {
 		c := &column{Column: columns[i], words: parseHeading(columns[i].Heading), counts: map[string]int{}}
+		if signs := SpellSigns(c.Column); signs != nil && !c.isTyped() {
+			c.Cells, c.hasSignCodes = signs, true
+		}
 		for _, cell := range c.Cells {
 			c.numbers = append(c.numbers, parseNumber(cell))
 			if cell != "" && !IsPlaceholder(cell) {
@@ -55,6 +61,27 @@ func examine(columns []Column) []*column {
 		all[i] = c
 	}
 	return all
+}
+
+// SpellSigns returns the cells of a column with signs in place of their codes, as a load merges them, or nil.
+func SpellSigns(c Column) []string {
+	codes := convert.SignCodes(c.Heading, func(yield func([]byte) bool) {
+		for _, cell := range c.Cells {
+			if !yield([]byte(cell)) {
+				return
+			}
+		}
+	})
+	if codes == nil {
+		return nil
+	}
+	cells := slices.Clone(c.Cells)
+	for row, cell := range cells {
+		if sign, isCode := codes[cell]; isCode {
+			cells[row] = sign
+		}
+	}
+	return cells
 }
 
 // IsPlaceholder reports whether a cell is what programs and people write for a missing value.

@@ -18,12 +18,13 @@ var (
 func (a *Assignment) guessByValues() {
 	a.judgeTime()
 	a.findClock()
+	a.guess(Sign, func(c *column) bool { return c.holdsSigns(1) && len(c.counts) > 1 })
 	a.guess(Sign, func(c *column) bool { return c.holdsSigns(1) })
 	a.guess(Unit, func(c *column) bool { return c.share(unitCell) > 0.4 })
 	a.findStatus()
 	a.guess(Range, func(c *column) bool { return 2*len(c.counts) <= c.filled })
 	if a.holders[Range] == nil {
-		a.guessRange()
+		a.judgeLimits()
 	}
 	a.guess(Value, (*column).holdsFractions)
 	if value := a.holders[Value]; a.basis[Range] >= byValues && (value == nil || !a.holders[Range].encloses(value)) {
@@ -109,54 +110,6 @@ func (a *Assignment) clockOf(date *column) *column {
 		return nil
 	}
 	return clocks[0]
-}
-
-// guessRange completes the value and its two limits, if exactly one choice of columns behaves like them.
-func (a *Assignment) guessRange() {
-	const maxCandidates = 8 // more numbers are those of a file with a column for each test
-	open := slices.DeleteFunc(a.free(), func(c *column) bool {
-		return !(aReference | aFrom | aTo).hasAll(c.words.concepts) || c.filled < minRows || !c.holdsNumbers()
-	})
-	if len(open) > maxCandidates {
-		return
-	}
-	candidates := func(role Role) []*column {
-		if a.holders[role] != nil {
-			return a.holders[role : role+1]
-		}
-		return open
-	}
-
-	var found []map[Role]*column
-	for _, low := range candidates(Low) {
-		for _, high := range candidates(High) {
-			for _, value := range candidates(Value) {
-				if isRange(low, high, value) {
-					found = append(found, map[Role]*column{Low: low, High: high, Value: value})
-				}
-			}
-		}
-	}
-	if len(found) != 1 {
-		return
-	}
-	for role, c := range found[0] {
-		if a.holders[role] == nil {
-			a.holders[role] = c
-			a.basis[role] = byValues
-		}
-	}
-}
-
-// isRange reports whether two columns enclose most values, and go with each other as the limits of tests do.
-func isRange(low, high, value *column) bool {
-	isOrdered := low.shareAbove(high) == 0 && high.shareAbove(low) > 0.9
-	if !isOrdered || low.shareAbove(value)+value.shareAbove(high) > 0.5 {
-		return false
-	}
-	further, lows := high.variants(low)
-	ranges := lows + further
-	return ranges <= 2*min(lows, len(high.counts)) && 2*ranges <= len(value.counts)
 }
 
 // numbersRows reports whether each row has an identifier of its own. A count of the lines would start again in the next

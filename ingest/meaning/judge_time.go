@@ -1,8 +1,10 @@
 package meaning
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 var datePart = regexp.MustCompile(`\d+|\pL{3,}`)
@@ -48,30 +50,73 @@ func (a *Assignment) asTime(c *column) float64 {
 	return score
 }
 
+// precedes reports whether a column is evidently a better time of sampling than another on the same days: it adds the
+// time of day, or all results of a sample share it while each is reported at a time of its own.
+func (c *column) precedes(other *column) bool {
+	day := func(cell string) string { return strings.Join(datePart.FindAllString(cell, 3), " ") }
+	same := 0
+	for row, cell := range c.Cells {
+		if cell != "" && day(cell) == day(other.Cells[row]) {
+			same++
+		}
+	}
+	if !c.mostly(timedCell) || c.filled < minRows {
+		return false
+	}
+	if other.share(timedCell) == 0 {
+		return same >= other.filled
+	}
+	return 2*same > other.filled && 3*len(c.counts) <= 2*len(other.counts) && !c.words.hasAny(anOrder|aVisit)
+}
+
 // judgeTime chooses among the dates of a file. If no heading tells when the samples were taken, it dates the results by
 // another event, such as their report.
 func (a *Assignment) judgeTime() {
+	const maxDates = 32
+	held := a.holders[Time]
 	dates := slices.DeleteFunc(a.free(), func(c *column) bool { return c.isBlank() || !c.suits(Time) })
-	if a.declared[Time] || len(dates) == 0 {
+	if a.declared[Time] || len(dates) == 0 || len(dates) > maxDates {
 		return
 	}
 	scores := map[*column]float64{}
 	for _, c := range dates {
 		scores[c] = a.asTime(c)
 	}
-	slices.SortStableFunc(dates, func(x, y *column) int { return int(100 * (scores[y] - scores[x])) })
-	best := dates[0]
-	if held := a.holders[Time]; held != nil && (best.filled < minRows || a.asTime(held) > scores[best]-0.5) {
+	slices.SortStableFunc(dates, func(x, y *column) int { return cmp.Compare(scores[y], scores[x]) })
+	least := scores[dates[0]] - 0.15
+	if held != nil && dates[0].filled < minRows {
 		return
 	}
 
-	a.give(Time, best, byDefault)
-	for _, c := range dates[1:] {
-		if scores[c] > scores[best]-0.15 {
-			a.rivals[Time] = append(a.rivals[Time], c)
+	// A heading that speaks of the sample stands, unless its cells are clearly worse. One that only says "time" competes
+	// with the columns that name no other event.
+	if held != nil && a.asTime(held) > scores[dates[0]]-0.5 {
+		if held.words.hasAny(aSampling | aSample) {
+			return
 		}
+		least, scores[held] = a.asTime(held)-0.15, a.asTime(held)
+		dates = slices.DeleteFunc(dates, func(c *column) bool {
+			return c.words.hasAny(aReport | aReception | aResult | anOrder | aVisit | somethingElse)
+		})
+		dates = slices.Insert(dates, 0, held)
 	}
-	if best.words.saysNothing() && len(a.rivals[Time]) == 0 {
+	dates = slices.DeleteFunc(dates, func(c *column) bool { return scores[c] < least })
+	likely := slices.DeleteFunc(slices.Clone(dates), func(c *column) bool {
+		return slices.ContainsFunc(dates, func(other *column) bool { return other != c && other.precedes(c) })
+	})
+
+	best := likely[0] // a column precedes only those with more values or without a time of day, so one remains
+	if best != held {
+		a.give(Time, best, byDefault)
+	}
+	a.rivals[Time] = likely[1:]
+	switch {
+	case len(likely) > 1:
+		a.basis[Time] = byDefault
+	case best == held:
+	case best.words.hasAny(aVisit|somethingElse) || len(best.counts) == 1 && best.filled >= minRows:
+		a.faults[Time] = "it seems to date a stay or the export, and not each result"
+	case best.words.saysNothing() || held != nil:
 		a.basis[Time] = byValues
 	}
 }

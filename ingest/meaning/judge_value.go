@@ -83,16 +83,9 @@ func (c *column) shareEqual(other *column) float64 {
 	return float64(equal) / float64(max(c.filled, 1))
 }
 
-// holdsSigns reports whether at least a fraction of the filled cells are signs, or OMOP's concepts for them.
+// holdsSigns reports whether at least a fraction of the filled cells are signs. Words may stand among codes.
 func (c *column) holdsSigns(fraction float64) bool {
-	signs := 0
-	for cell, n := range c.counts {
-		if sign, _ := convert.OperatorSign([]byte(cell)); sign != "" {
-			signs += n
-		}
-	}
-	isOfConcepts := signs+c.counts["0"] == c.filled && (signs > 0 || c.filled > 0 && c.words.hasAll(aSign|aCode))
-	return isOfConcepts || c.share(signCell) >= fraction
+	return c.share(signCell) >= fraction || c.hasSignCodes && c.share(signCell) > 0.3 && c.share(numberCell) == 0
 }
 
 // limitsOf returns the numbers in a reference range. A limit that it lacks is infinite.

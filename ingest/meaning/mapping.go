@@ -137,7 +137,7 @@ func (m *mapper) pairByRole() {
 		if !slices.Contains(m.unmatched, field) || !slices.Contains(m.unfilled, to) || !field.fitsType(to) {
 			continue
 		}
-		if basis != byDefault && m.file.faults[role] == "" {
+		if basis != byDefault && (m.file.faults[role] == "" || field.isBlank()) {
 			m.pair(field, to, basis != byWords)
 		}
 	}

@@ -171,6 +171,9 @@ const (
 	byDefault // another column is as likely, or the heading names something similar
 )
 
+// NoColumn declares that no column has a role.
+const NoColumn = "\x00"
+
 // Assign finds the roles of columns. declared has the headings of the roles that are known.
 func Assign(columns []Column, declared map[Role]string) *Assignment {
 	return assign(examine(columns), declared)
@@ -179,6 +182,7 @@ func Assign(columns []Column, declared map[Role]string) *Assignment {
 func assign(columns []*column, declared map[Role]string) *Assignment {
 	a := &Assignment{columns: columns}
 	for role, text := range declared {
+		a.declared[role] = text == NoColumn
 		if i := slices.IndexFunc(columns, func(c *column) bool { return c.Heading == text }); i >= 0 {
 			a.holders[role], a.declared[role] = columns[i], true
 		}
@@ -212,6 +216,9 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 	for role, c := range blank {
 		if a.holders[role] == nil && (a.holders[Range] == nil || role != Low && role != High) {
 			a.holders[role] = c
+			if len(c.Cells) > 0 && (role == Patient || role == Test || role == Value) {
+				a.faults[role] = "it is empty"
+			}
 		}
 	}
 	return a
@@ -225,18 +232,26 @@ func (a *Assignment) matchValueToUnit() {
 	if value == nil || unit == nil || !hasOtherUnit {
 		return
 	}
-	goesWithUnit := func(c *column) bool {
-		return c.words.hasAny(anOriginal) == unit.words.hasAny(anOriginal) &&
-			slices.Equal(c.words.unknown, unit.words.unknown)
+	goTogether := func(value, unit *column) bool {
+		return value.words.hasAny(anOriginal) == unit.words.hasAny(anOriginal) &&
+			slices.Equal(value.words.unknown, unit.words.unknown)
 	}
 	for _, other := range a.free() {
 		isConverted := other.words.score(Value) > 0 && other.shareAbove(value)+value.shareAbove(other) > 0.05
-		if !isConverted || goesWithUnit(value) {
+		if !isConverted {
 			continue
 		}
-		if !a.declared[Value] && goesWithUnit(other) {
-			a.holders[Value], a.basis[Value] = other, byValues
-		} else {
+		units := slices.DeleteFunc(a.free(), func(c *column) bool { return a.rate(c, Unit) == 0 || !goTogether(value, c) })
+		switch {
+		case goTogether(value, unit):
+			if len(units) == 0 {
+				a.rivals[Unit], a.basis[Unit] = nil, min(a.basis[Unit], bySomeWords)
+			}
+		case len(units) == 1 && !a.declared[Unit]:
+			a.give(Unit, units[0], bySomeWords)
+		case goTogether(other, unit) && !a.declared[Value]:
+			a.give(Value, other, byValues)
+		default:
 			a.basis[Unit] = byDefault
 			a.faults[Unit] = "the file has each result in two units, and it may not be that of " + value.Heading
 		}
@@ -271,7 +286,7 @@ func (a *Assignment) rate(c *column, role Role) float64 {
 // choose gives an open role to the free column with the highest positive score, and reports whether it was the only
 // one with that score.
 func (a *Assignment) choose(role Role, score func(*column) float64) (isClear bool) {
-	if a.holders[role] != nil {
+	if a.holders[role] != nil || a.declared[role] {
 		return false
 	}
 	var best float64

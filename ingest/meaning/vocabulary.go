@@ -138,7 +138,7 @@ var wordsByConcept = map[concepts]string{
 	aCivilNumber: "ssn socialsecurity svnr kvnr versichertennummer bsn pesel dni cpf nir fiscale passport",
 	aKind:        "type typ tipo art category class material",
 	aMethod:      "method methode metodo",
-	anOriginal:   "source original orig raw",
+	anOriginal:   "source original orig raw lborres lborresu lbornrlo lbornrhi",
 	somethingElse: "critical crit panic alarm alert detection lod loq previous prev prior vorwert delta death died " +
 		"discharge entlassung export created updated modified year month row line zeile count weight height dose " +
 		"price cost marital smoking fasting pregnancy care nursing system instrument device panel group",

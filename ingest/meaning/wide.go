@@ -67,7 +67,7 @@ func (a *Assignment) isLong(numeric []*column) bool {
 		return false
 	}
 	unused := slices.DeleteFunc(slices.Clone(numeric), func(c *column) bool { return a.roleOf(c) != NoRole })
-	return a.holders[Unit] != nil || len(unused) <= 2
+	return a.holders[Unit] != nil || len(unused) <= 2 || test.explains(value) > 0.8
 }
 
 // placeBeside gives a column to the test that its heading names, or else to the one on its left.

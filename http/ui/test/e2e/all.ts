@@ -35,6 +35,7 @@ import "./reused";
 import "./manual";
 import "./platform";
 import "./advice";
+import "./understood";
 import "./studies";
 import "./model";
 import "./signin";

@@ -214,6 +214,9 @@ func (c *conversion) distributable() bool {
 	if !c.ld.snapshot().Has(catalog.CapCellForms) && needsRecent {
 		return false
 	}
+	if c.file.Dialect.CutFlags && !c.ld.snapshot().Has(catalog.CapCutFlags) {
+		return false
+	}
 	return hasWorkers && !needsAllRows && listFits && distribute.Supports(c.file, c.target)
 }
 

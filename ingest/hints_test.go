@@ -270,6 +270,9 @@ var hintCases = map[string]hintCase{
 		earlier: []string{"k,v\na,2024-01-01 07:00\n", "source=B"}, file: "k,v\nb,2024-02-01 08:00:00.7654321\n",
 		says: "subseconds=cut", rows: "a,2024-01-01T07:00:00Z|b,2024-02-01T08:00:00.765432Z",
 	},
+	"flags": {
+		columns: "v DECIMAL(9,1)", file: "k,v\na,5.9 H\nb,3.1L\n", says: "flags=cut", rows: "a,5.9|b,3.1",
+	},
 	"nothing but new words": {
 		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,amber\nd,cloudy\n",
 		says: "odd_cells=keep", rows: "a,1,NULL|b,2,NULL|c,NULL,amber|d,NULL,cloudy",

@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/meaning"
@@ -32,6 +33,9 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		if ld.amended.Dialect.CutSubseconds {
 			req.Options.FillFrom(&dialect.Options{Subseconds: "cut"})
 		}
+		if ld.amended.Dialect.CutFlags {
+			req.Options.FillFrom(&dialect.Options{Flags: "cut"})
+		}
 	}
 
 	mapping, err := profile.MappingFor(snap, t, req.Source)
@@ -58,19 +62,21 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 
 	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options
-	// Rounding goes with the table's types, so it also holds for a source that has a mapping of its own.
+	// Rounding and flags go with the table's types, so they also hold for a source that has a mapping of its own.
 	general, err := profile.MappingFor(snap, t, "")
 	if err != nil {
 		return err
 	}
 	if general != nil {
 		ld.input.Options.Places = cmp.Or(ld.input.Options.Places, general.Options["places"])
+		ld.input.Options.Flags = cmp.Or(ld.input.Options.Flags, general.Options["flags"])
 	}
 	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t
 	ld.input.List = ld.asList(t)
 	if t != nil {
+		ld.input.FlagScope = flagScope(snap, t)
 		if ld.tableZone, err = measure.ZoneOfFiles(snap, t); err != nil {
 			return err
 		}
@@ -84,4 +90,17 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	}
 	ld.applyRecord()
 	return ld.applyTemplate(snap, t)
+}
+
+// flagScope returns the columns of a table to which flags=cut applies.
+func flagScope(snap *catalog.Snapshot, t *schema.Table) (scope dialect.FlagScope) {
+	if m, ok := measure.Of(snap, t); ok {
+		return dialect.FlagScope{Only: m.Value}
+	}
+	for i, c := range t.Columns {
+		if c.ID == t.Subject.Column || slices.Contains(t.KeyOrdinals(), i) {
+			scope.Except = append(scope.Except, c.Name)
+		}
+	}
+	return scope
 }

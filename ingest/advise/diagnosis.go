@@ -42,6 +42,7 @@ type columnState struct {
 	nullWords map[string]int64
 	notations []notation
 	tooFine   int64
+	flagged   int64
 	misfits   misfits
 }
 
@@ -118,6 +119,8 @@ func (d *Diagnosis) examineColumn(ch *csvscan.Chunk, column int) {
 			state.nullWords[string(cell)]++
 		case r.Reason == convert.TooFine:
 			state.tooFine++
+		case d.needsCutFlags(column, cell):
+			state.flagged++
 		default:
 			state.misfits.add(string(cell), r.Reason, d.plan.Types[column], separators)
 		}
@@ -128,6 +131,17 @@ func (d *Diagnosis) examineColumn(ch *csvscan.Chunk, column int) {
 		n.fixed += int64(len(bad) - len(d.badCells(ch, column, n.form)))
 	}
 	state.notations = slices.DeleteFunc(state.notations, func(n notation) bool { return n.fixed <= 0 })
+}
+
+// needsCutFlags reports whether flags=cut would read a bad cell. Among integers that are not known to be results, 123A
+// is more likely a code.
+func (d *Diagnosis) needsCutFlags(column int, cell []byte) bool {
+	rules, t := &d.plan.Rules, d.plan.Types[column]
+	if rules.CutFlags || !t.IsNumeric() || !rules.MayHaveFlags(d.plan.Fields[column]) {
+		return false
+	}
+	mayHoldCodes := d.file.FlagScope.Only == "" && t.IsExact() && t.Scale == 0
+	return convert.HasFlag(cell) && (!mayHoldCodes || !isIdentifier(string(cell)))
 }
 
 // badCells converts one column on its own.
@@ -197,8 +211,14 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 		}
 		d.dropHarmfulNullWords(column, state)
 		d.addAlterations(&r, d.table.Columns[column], &state.misfits, records)
+		if state.flagged > 0 {
+			r.Options["flags"] = "cut"
+			r.Recovered += state.flagged
+			r.Caveats = append(r.Caveats, fmt.Sprintf("flags=cut drops the flag after a number in column %q; first "+
+				"check that it is no unit, as in 2 L", d.table.Columns[column].Name))
+		}
 		if d.file.Parquet != nil {
-			continue // no option applies to its values
+			continue // no other option applies to its values
 		}
 
 		for _, word := range slices.Sorted(maps.Keys(state.nullWords)) {

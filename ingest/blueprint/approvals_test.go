@@ -23,7 +23,7 @@ func onDays(days, pattern, text string) []string {
 
 func TestApprovalCoversItsShare(t *testing.T) {
 	for warning, edit := range map[string][2]string{
-		"without a number":          {`;K;4,\d`, ";K;5,9 H"},
+		"without a number":          {`;K;4,\d`, ";K;5,9 hem"},
 		"typographic minus":         {`;K;4`, ";K;−4"},
 		`"patient" is empty`:        {`;5000300\d+`, ";"},
 		`"patient" has a placehold`: {`;5000300\d+`, ";NULL"},
@@ -45,7 +45,7 @@ func TestApprovalCoversItsShare(t *testing.T) {
 }
 
 func TestRemarkWithoutAnApprovedShare(t *testing.T) {
-	flagged := func(m int, days string) string { return month(m, onDays(days, `;K;4,\d`, ";K;5,9 H")...) }
+	flagged := func(m int, days string) string { return month(m, onDays(days, `;K;4,\d`, ";K;5,9 hem")...) }
 	p := setUp(t, month(1, "NA;131", "NA;pending"))
 	p.setChecks(`{"on_breach":"hold"}`)
 	ingesttest.Must(p.try(flagged(1, "05"), january))
@@ -58,7 +58,7 @@ func TestRemarkWithoutAnApprovedShare(t *testing.T) {
 }
 
 func TestRollingExportKeepsItsApprovedShare(t *testing.T) {
-	export := month(1, onDays("0[1-6]", `;K;4,\d`, ";K;5,9 H")...) + strings.TrimPrefix(month(2), header)
+	export := month(1, onDays("0[1-6]", `;K;4,\d`, ";K;5,9 hem")...) + strings.TrimPrefix(month(2), header)
 	p := setUp(t, month(1, "NA;131", "NA;pending"))
 	p.send(export, "exports=cumulative&"+february, "without a number")
 	p.send(export+strings.TrimPrefix(month(3), header), march, "")
@@ -100,4 +100,11 @@ func TestAcceptedNamesHoldNoFile(t *testing.T) {
 	} {
 		setUp(t, month(1, edits...)).send(month(1, edits...), january, "")
 	}
+}
+
+func TestFlaggedResultsAreNumbers(t *testing.T) {
+	p := setUp(t, month(1))
+	p.send(month(1), january, "")
+	p.send(month(2, onDays("0[1-4]", `;K;4,\d`, ";K;5,9 H")...), february, "")
+	p.wantRows("results", `,K,5\.90*,`, 4)
 }

@@ -214,6 +214,9 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 	}
 	if !b.Reference && snap.Has(catalog.CapValueMappings) {
 		mapping.Options["places"] = "round" // a spreadsheet writes 5.1 as 5.1000000000000005
+		if b.HasMeasure() && snap.Has(catalog.CapCutFlags) {
+			mapping.Options["flags"] = "cut"
+		}
 		if b.KeepWords {
 			mapping.Options["odd_cells"] = "keep"
 		}

@@ -53,6 +53,11 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 		}
 	}
 	r.summary = nil
+	if r.classifier.cutsFlags && r.typ.IsNumeric() {
+		if number := cutFlag(cell); number != nil {
+			cell = number
+		}
+	}
 	places := max(int(r.typ.Scale), maxWidenedScale)
 	if rounded := r.classifier.round(cell, places); rounded != nil && r.typ.IsExact() {
 		cell = rounded

@@ -60,15 +60,16 @@ func isNullWord(cell []byte) bool {
 
 // classifier classifies the cells of one field.
 type classifier struct {
-	rules    *Rules
-	declared dateParser
-	layout   int // index of the date layout that matched last
-	sawDate  bool
-	buf      []byte
+	rules     *Rules
+	declared  dateParser
+	layout    int // index of the date layout that matched last
+	sawDate   bool
+	cutsFlags bool
+	buf       []byte
 }
 
 func newClassifier(rules *Rules, field int) classifier {
-	k := classifier{rules: rules}
+	k := classifier{rules: rules, cutsFlags: rules.cutsFlags(field)}
 	k.declared.date, k.declared.stamp = rules.formats(field)
 	return k
 }
@@ -106,19 +107,34 @@ func (k *classifier) classify(cell []byte, quoted bool) cellInfo {
 			return date
 		}
 	}
-	if rounded := k.round(cell, maxWidenedScale); rounded != nil {
-		number, _ := k.number(rounded, k.rules.Typed && !quoted)
-		number.rounded = true
-		return number
-	}
-	if number, ok := k.number(cell, k.rules.Typed && !quoted); ok {
+	if number, ok := k.roundedNumber(cell, k.rules.Typed && !quoted); ok {
 		return number
 	}
 	if date, ok := k.localDate(cell); ok {
 		date.classes |= info.classes
 		return date
 	}
-	return k.word(cell)
+
+	unflagged := cutFlag(cell)
+	if unflagged != nil && k.cutsFlags {
+		if number, ok := k.roundedNumber(unflagged, k.rules.Typed && !quoted); ok {
+			number.classes |= 1 << traitFlagged
+			return number
+		}
+	}
+	info = k.word(cell)
+	info.classes.addIf(traitFlagged, unflagged != nil && !k.cutsFlags)
+	return info
+}
+
+// roundedNumber is number, after any rounding that the rules ask for.
+func (k *classifier) roundedNumber(cell []byte, typed bool) (cellInfo, bool) {
+	if rounded := k.round(cell, maxWidenedScale); rounded != nil {
+		number, _ := k.number(rounded, typed)
+		number.rounded = true
+		return number, true
+	}
+	return k.number(cell, typed)
 }
 
 // knownDate recognizes declared patterns and ISO 8601. Otherwise it returns the traits that the cell has if it is a

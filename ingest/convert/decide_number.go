@@ -99,6 +99,7 @@ func (d *decider) decideNumbers() {
 	d.handleCodes()
 	d.keepComparators()
 	d.noteRounded()
+	d.noteFlags()
 	d.keepOddCells(odd)
 
 	if bare := e.Classes[traitBareExponent]; bare.Count > 0 && !d.target.Declared && !d.target.Type.IsExact() {

@@ -52,6 +52,7 @@ const (
 	traitMisspelt      // a word that resembles a value: 5 mg, 01/01/25
 	traitUnderWhole    // <18
 	traitOverWhole     // >65
+	traitFlagged       // 5.9 H: a number if the field's flags are cut, and otherwise a word
 	classCount
 
 	firstTrait = traitInteger

@@ -24,6 +24,7 @@ const (
 	LooksMixed          // 1,5 and 1.5, or 13/01/2025 and 01/13/2025
 	LooksShortYear      // 01/02/25
 	LooksZoned          // 2025-01-02 03:04 CET
+	LooksFlagged        // 5.9 H; only in a Decision
 )
 
 var hintText = [...]string{
@@ -43,6 +44,7 @@ var hintText = [...]string{
 		"with %y, for example %d/%m/%y",
 	LooksZoned:   "looks like times with a zone or suffix that is not understood: declare timestamp_format and tz",
 	LooksSpelled: "holds a word that often stands for NULL: declare null= if it does",
+	LooksFlagged: "holds numbers with a unit or a flag, as in 5.9 H: declare flags=cut if it is a flag",
 }
 
 // String returns a phrase that follows a column's name.

@@ -21,6 +21,8 @@ type Inference struct {
 	buf      []byte
 	plain    plainNumbers
 	rest     []int32
+
+	misreadFlags bool // see SetFlagFields
 }
 
 // cachedCell memoizes the classification of a short cell. Most columns have few distinct cells.
@@ -155,6 +157,12 @@ func (n *Inference) lookup(k *classifier, cache []cachedCell, data []byte, f csv
 
 // add counts one cell. Cells must arrive in file order.
 func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
+	if info.classes.has(traitFlagged) && info.classes.has(classNumber) {
+		if number := cutFlag(trim(cell)); number != nil {
+			cell = number
+		}
+	}
+
 	for set := uint64(info.classes); set != 0; set &= set - 1 {
 		c := class(bits.TrailingZeros64(set))
 		if e.Classes[c].Count++; e.Classes[c].Count == 1 {

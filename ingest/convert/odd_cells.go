@@ -97,6 +97,9 @@ func (d *decider) keepOddCells(odd oddCells) {
 	case !d.isNew(): // worded otherwise, so that the source's usual words do not excuse it
 		d.out.Notes[len(d.out.Notes)-1].Why += ", although some resemble values"
 	}
+	if d.missesFlags() {
+		d.out.Notes[len(d.out.Notes)-1].Why += flagAdvice
+	}
 }
 
 func (d *decider) mixed(noun string, values int64, odd Occurrence) {

@@ -35,6 +35,9 @@ type Rules struct {
 
 	CutSubseconds bool // digits below a microsecond are dropped instead of rejected
 	RoundPlaces   bool // numbers with more than maxWidenedScale places are rounded instead of rejected
+
+	CutFlags   bool   // 5.9 H is read as 5.9
+	FlagFields []bool // by field: whether CutFlags applies; nil means to all
 }
 
 func (r *Rules) point() byte { return cmp.Or(r.Point, '.') }

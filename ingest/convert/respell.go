@@ -17,6 +17,7 @@ type Spelling struct {
 
 	Assumed  bool // another field proves it
 	Doubtful bool // there are cells like 1.234 or 01/02/2025, and nothing decides them
+	Flagged  bool // some numbers have a flag that the load will cut
 }
 
 // Notation names the decimal separator or date format, or is "".
@@ -50,6 +51,7 @@ func (n *Inference) Spellings() []Spelling {
 			out[field].Doubtful = true
 			if point := d.choosePoint(); point.why != "" {
 				out[field] = Spelling{Point: point.value, Assumed: point.assumed}
+				out[field].Flagged = e.has(traitFlagged) && n.rules.cutsFlags(field)
 			}
 		}
 	}
@@ -66,6 +68,11 @@ func (s Spelling) Respell(dst, cell []byte) ([]byte, bool) {
 		return m.appendISO(dst), ok
 	}
 
+	var flag []byte
+	if number := cutFlag(cell); s.Flagged && number != nil {
+		cell, flag = number, cell[len(number):]
+	}
+
 	var n numeral
 	comparator, digits := cutComparator(cell)
 	if s.Point == 0 || !n.scan(digits) || n.point == 0 && n.group == 0 || !n.fits(s.Point, notationOf(s.Point).group) {
@@ -76,7 +83,7 @@ func (s Spelling) Respell(dst, cell []byte) ([]byte, bool) {
 	if i := bytes.IndexByte(dst[start:], ','); i >= 0 {
 		dst[start+i] = '.'
 	}
-	return dst, true
+	return append(dst, flag...), true
 }
 
 func (m *moment) appendISO(dst []byte) []byte {

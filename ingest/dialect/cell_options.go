@@ -23,7 +23,7 @@ const (
 	quotedNullAll   = "all"   // those and ""
 )
 
-// applyCellOptions applies tz=, date_formats=, subseconds=, places=, odd_cells= and quoted_null=.
+// applyCellOptions applies tz=, date_formats=, subseconds=, places=, flags=, odd_cells= and quoted_null=.
 func (o *Options) applyCellOptions(d *Dialect) error {
 	if _, err := expr.Location(o.TimeZone); err != nil {
 		return loadoption.BadValue("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
@@ -41,6 +41,7 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	_, err := parseDateFormats(o.DateFormats)
 	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "cut", &d.CutSubseconds),
 		applyChoice("places", o.Places, "round", &d.RoundPlaces),
+		applyChoice("flags", o.Flags, "cut", &d.CutFlags),
 		applyChoice("odd_cells", o.OddCells, "keep", &d.KeepOddCells))
 }
 
@@ -113,6 +114,7 @@ func (f *File) FieldFormats() (map[int]*timefmt.Pattern, error) {
 func (f *File) addCellRules(r *convert.Rules) (err error) {
 	d := &f.Dialect
 	r.NoThousands = d.NoThousands
+	r.CutFlags, r.FlagFields = d.CutFlags, f.FlagFields()
 	r.CommaLocale, r.Semicolons = d.Delimiter != ",", d.Delimiter == ";"
 	r.QuotedEmptyNull = d.QuotedNull == quotedNullAll
 	r.QuotedNull = r.QuotedEmptyNull || d.QuotedNull == quotedNullWords

@@ -42,6 +42,7 @@ type Dialect struct {
 	FillMerged    bool  `json:"fill_merged,omitempty"`
 	RoundPlaces   bool  `json:"round_places,omitempty"`
 	CutSubseconds bool  `json:"cut_subseconds,omitempty"`
+	CutFlags      bool  `json:"cut_flags,omitempty"`
 	KeepOddCells  bool  `json:"keep_odd_cells,omitempty"`
 }
 

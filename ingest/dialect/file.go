@@ -48,6 +48,7 @@ type File struct {
 	TrailingDelimiter bool // records end with a delimiter, but the header does not
 	DecimalDeclared   bool // columns cannot prove another decimal separator
 	Corrections       bool // see Config
+	FlagScope         FlagScope
 
 	Wide    *Wide // if set, Names and Width describe the records that it makes of the Scanner's
 	Scanner Scanner

@@ -22,6 +22,7 @@ type Config struct {
 	Verbatim    bool               // types=text: a quoted cell is NULL only if an option says so
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
 	RoundPlaces bool               // as places=round does, but without being declared
+	FlagScope   FlagScope
 	Container   Container
 	Usual       Usual
 	Roles       *meaning.Assignment // of Table, for a preset; may be nil
@@ -73,7 +74,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	f := &File{
 		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
 		table: cfg.Table, container: cfg.Container, documents: cfg.documents, usual: cfg.Usual,
-		spellings: cfg.Spellings,
+		spellings: cfg.Spellings, FlagScope: cfg.FlagScope,
 	}
 	f.charsetDeclared = cfg.Options.Charset != ""
 
@@ -105,10 +106,12 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 	f := &File{
 		Dialect: Dialect{Format: string(source.Parquet), Charset: string(source.UTF8)},
 		Limits:  cfg.Limits.WithDefaults(), Parquet: p, Scanner: p, Width: len(p.Columns()), BaseOffset: p.Overhead(),
-		mapping: cfg.Rename,
+		mapping: cfg.Rename, FlagScope: cfg.FlagScope,
 	}
 	o := &cfg.Options
-	cells := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds, Places: o.Places, OddCells: o.OddCells}
+	cells := Options{
+		TimeZone: o.TimeZone, Subseconds: o.Subseconds, Places: o.Places, Flags: o.Flags, OddCells: o.OddCells,
+	}
 	if err := cells.applyCellOptions(&f.Dialect); err != nil {
 		return nil, err
 	}

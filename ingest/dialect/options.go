@@ -34,6 +34,7 @@ type Options struct {
 	Merged      string // "fill" repeats a value that is merged down
 	Places      string // "round" rounds numbers to ten decimal places
 	Subseconds  string // "cut" drops digits below a microsecond
+	Flags       string // "cut" drops the H of 5.9 H
 	OddCells    string // "keep" stores them in the text companion, however many they are
 
 	FHIRBase      string // the base URLs of the source's own server, with | between them, or "none"
@@ -219,6 +220,7 @@ func (o *Options) fields() map[string]*string {
 		"merged":           &o.Merged,
 		"places":           &o.Places,
 		"subseconds":       &o.Subseconds,
+		"flags":            &o.Flags,
 		"odd_cells":        &o.OddCells,
 	}
 }

@@ -51,6 +51,7 @@ type spec struct {
 	Measured drift.Columns       `json:"measured,omitzero"`
 	Erased   *erasure.List       `json:"erased,omitempty"`
 	Roles    *check.RoleColumns  `json:"roles,omitempty"`
+	Flags    []bool              `json:"flags,omitempty"` // the fields whose flags are cut; nil means all
 }
 
 func encodeSpec(load *Load) ([]byte, error) {
@@ -70,6 +71,9 @@ func encodeSpec(load *Load) ([]byte, error) {
 		Infer:    load.Speculative,
 		Measured: load.Measured,
 		Roles:    load.Roles.Columns(),
+	}
+	if file.Dialect.CutFlags {
+		s.Flags = file.FlagFields()
 	}
 	if exclude.Concerns(load.Erased, t.Table, load.Source) {
 		s.Erased = load.Erased
@@ -172,6 +176,7 @@ func (s *spec) open(in *bufio.Reader) (*dialect.File, *infer.Target, error) {
 		DecimalDeclared:   s.Point,
 		TrailingDelimiter: s.Ends,
 		Limits:            s.Limits,
+		FlagScope:         dialect.FlagScope{Fields: s.Flags},
 	}
 	file.Scanner = &spanScanner{in: in, scanner: csvscan.New(nil, file.Dialect.CSV(), file.Limits.LineBytes)}
 	t := &infer.Target{Table: s.Table, Fields: s.Fields}

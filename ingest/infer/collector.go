@@ -118,6 +118,7 @@ func (c *Collector) Finish(reader *rows.Reader, remote []Partial) *Evidence {
 	if c.file.IsJSON() {
 		c.file.NameKeys()
 		c.inference.Grow(c.file.Width) // some keys may occur only in malformed lines
+		c.inference.SetFlagFields(c.file.FlagFields())
 	}
 
 	e := c.Interim(reader.Counts, remote)

@@ -202,6 +202,11 @@ var table = []Option{
 		Meaning: "whether a number with more than ten decimal places may be rounded, by at most 0.01%",
 	},
 	{
+		Name: "flags", Group: Cells, Values: []string{"keep", "cut"},
+		Default: "cut in a table of results that was created from a sample, otherwise keep",
+		Meaning: "whether a number with a flag, such as 5.9 H, counts as a word, or is read without the flag",
+	},
+	{
 		Name: "date_format", Group: Cells, Example: "%d.%m.%Y", Default: "detected",
 		Meaning: "the format of dates, as for STR_TO_DATE or strftime, or like DD.MM.YYYY",
 	},

@@ -76,6 +76,9 @@ func (m *Mapping) validate(checkOptions OptionCheck) error {
 
 // Needs returns the capability without which a node would misread the mapping.
 func (m *Mapping) Needs() catalog.Capability {
+	if m.Options["flags"] != "" {
+		return catalog.CapCutFlags
+	}
 	if dialect.HasMerges(m.Columns) || m.Options["preset"] != "" {
 		return catalog.CapMergedFields
 	}

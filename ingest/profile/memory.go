@@ -25,6 +25,7 @@ var (
 	// value of thousands is none.
 	recalledOptions = []string{
 		"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "exports", "fhir_contained", "thousands",
+		"flags",
 	}
 	// watchedOptions describe one file. If the next lacks one and is read otherwise for that, it gets a warning.
 	watchedOptions = []string{
@@ -82,7 +83,7 @@ func (m *Memory) Apply(input *dialect.Config) {
 	maps.DeleteFunc(m.mapped, func(name, _ string) bool { return m.Declared[name] != "" || !isRecorded(name) })
 
 	usual := dialect.ParseOptions(func(name string) string {
-		applies := name == "tz" || name == "subseconds" || name == "fhir_contained" ||
+		applies := name == "tz" || name == "subseconds" || name == "flags" || name == "fhir_contained" ||
 			(name == "null" || name == "quoted_null" || name == "thousands") && input.Format != source.Parquet
 		if !applies || given[name] != "" || m.Record.Options[name] == "" {
 			return ""

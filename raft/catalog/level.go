@@ -157,6 +157,8 @@ const (
 const (
 	// CapProvenance allows copies that record their originals and hospitals, and that carry several patients in a row.
 	CapProvenance = Capability(LevelSix)
+	// CapCutFlags allows mappings and distributed loads with flags=cut.
+	CapCutFlags = Capability(LevelSix)
 )
 
 // Level returns the lowest level that has the capability.

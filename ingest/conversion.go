@@ -217,6 +217,9 @@ func (c *conversion) distributable() bool {
 	if c.file.Dialect.CutFlags && !c.ld.snapshot().Has(catalog.CapCutFlags) {
 		return false
 	}
+	if dialect.HasSerialDates(c.file.Dialect.DateFormats) && !c.ld.snapshot().Has(catalog.CapSerialDates) {
+		return false
+	}
 	return hasWorkers && !needsAllRows && listFits && distribute.Supports(c.file, c.target)
 }
 

@@ -273,6 +273,11 @@ var hintCases = map[string]hintCase{
 	"flags": {
 		columns: "v DECIMAL(9,1)", file: "k,v\na,5.9 H\nb,3.1L\n", says: "flags=cut", rows: "a,5.9|b,3.1",
 	},
+	"serial days": {columns: "v DATE", file: "k,v\na,45671\n", says: "v:serial", rows: "a,2025-01-14"},
+	"serial times": {
+		columns: "v TIMESTAMP", file: "k,v\na,45671.354\nb,45672\n", says: "v:serial",
+		rows: "a,2025-01-14T08:29:46Z|b,2025-01-15T00:00:00Z",
+	},
 	"nothing but new words": {
 		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,amber\nd,cloudy\n",
 		says: "odd_cells=keep", rows: "a,1,NULL|b,2,NULL|c,NULL,amber|d,NULL,cloudy",

@@ -176,6 +176,7 @@ func notationsFor(column schema.Column, base convert.Form) (list []notation) {
 		"%d/%m/%Y", "%m/%d/%Y", "%d.%m.%Y", "%d-%m-%Y", "%m-%d-%Y", "%Y%m%d",
 		"%d/%m/%y", "%m/%d/%y", "%d.%m.%y", "%d-%m-%y", "%d-%b-%y", "%d%m%Y", "%m%d%Y",
 		"%Y%m%d%H%i", "%Y%m%d%H%i%s", "%Y%m%d%H%i%z", "%Y%m%d%H%i%s%z", "%Y%m%d %H%i", "%Y%m%dT%H%i%s",
+		timefmt.Serial,
 	} {
 		if pattern, err := timefmt.Compile(text); err == nil {
 			base.Date, base.Stamp = pattern, nil
@@ -272,6 +273,9 @@ func (d *Diagnosis) addNotation(r *Remedy, column int, records int64) {
 	}
 	if len(readings) > 1 && r.Readings == nil {
 		r.Readings = readings
+	}
+	if best.form.Date != nil && best.form.Date.String() == timefmt.Serial {
+		r.Caveats = append(r.Caveats, "serial counts days as a spreadsheet does, from 1900: 45671 is 14 January 2025")
 	}
 	r.Options[chosen.Option] = chosen.Value
 	r.Recovered += best.fixed

@@ -34,6 +34,10 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	if o.Decimals != "" && !decimalsList.MatchString(o.Decimals) {
 		return loadoption.BadValue("decimals", o.Decimals, "column:. or column:, and | between several")
 	}
+	if o.DateFormat == timefmt.Serial || o.TimestampFormat == timefmt.Serial {
+		// For the whole file, it would turn every number of five digits into a date.
+		return loadoption.BadValue("date_format", timefmt.Serial, "date_formats=COLUMN:serial, which names the column")
+	}
 	d.Decimals = cmp.Or(o.Decimals, d.Decimals)
 	d.TimeZone = cmp.Or(o.TimeZone, d.TimeZone)
 	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
@@ -87,6 +91,9 @@ func parseDateFormats(list string) (formats []columnFormat, err error) {
 	}
 	return formats, nil
 }
+
+// HasSerialDates reports whether a value of date_formats= gives some column the pattern timefmt.Serial.
+func HasSerialDates(list string) bool { return strings.Contains(list+"|", ":"+timefmt.Serial+"|") }
 
 // FieldFormats resolves date_formats= against the fields named so far. If it names an unknown column, the other formats
 // are returned along with the error.

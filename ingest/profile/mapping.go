@@ -79,6 +79,9 @@ func (m *Mapping) Needs() catalog.Capability {
 	if m.Options["flags"] != "" {
 		return catalog.CapCutFlags
 	}
+	if dialect.HasSerialDates(m.Options["date_formats"]) {
+		return catalog.CapSerialDates
+	}
 	if dialect.HasMerges(m.Columns) || m.Options["preset"] != "" {
 		return catalog.CapMergedFields
 	}

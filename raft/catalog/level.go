@@ -159,6 +159,8 @@ const (
 	CapProvenance = Capability(LevelSix)
 	// CapCutFlags allows mappings and distributed loads with flags=cut.
 	CapCutFlags = Capability(LevelSix)
+	// CapSerialDates allows mappings and distributed loads with the date pattern "serial".
+	CapSerialDates = Capability(LevelSix)
 )
 
 // Level returns the lowest level that has the capability.

@@ -8,8 +8,8 @@ import (
 
 // Pattern is a format that identifies a complete date. It is immutable.
 type Pattern struct {
-	text   string // as the user wrote it
-	format string
+	text   string       // as the user wrote it
+	format string       // empty for Serial
 	fixed  *fixedLayout // or nil
 }
 
@@ -21,6 +21,10 @@ var spelledFields = strings.NewReplacer("YYYY", "%Y", "YY", "%y", "MMMM", "%M", 
 // Compile validates a pattern. It tries MySQL's specifiers or the spelled notation first, and then the dialects of C,
 // Java and Postgres.
 func Compile(text string) (*Pattern, error) {
+	if text == Serial {
+		return &Pattern{text: text}, nil
+	}
+
 	format, dialects := text, []*Dialect{Strftime}
 	if !strings.Contains(text, "%") {
 		format, dialects = spelledFields.Replace(text), []*Dialect{Java, Postgres}
@@ -67,7 +71,7 @@ func (p *Pattern) String() string { return p.text }
 // HasTime reports whether the pattern includes a time of day.
 func (p *Pattern) HasTime() bool { return HasTime(p.format) }
 
-// Format returns the pattern in MySQL's specifiers.
+// Format returns the pattern in MySQL's specifiers. Serial has none.
 func (p *Pattern) Format() string { return p.format }
 
 // Parse reads all of text in StrictMode. A date that does not exist is OutOfRange.
@@ -87,6 +91,13 @@ func (p *Pattern) ParsePrefix(text []byte, c *Clock) (rest []byte, status Status
 			status = OutOfRange
 		}
 		return text[p.fixed.size:], status
+	}
+
+	if p.format == "" {
+		if !readSerial(text, c) {
+			return text, Mismatch
+		}
+		return nil, OK
 	}
 
 	var d dateReader

@@ -113,7 +113,7 @@ func (n *Inference) Decide(targets []Target, lineOffset int64) []Decision {
 		if n.rules.Thousands != 0 && (d.e.Hint == LooksGrouped || d.e.Hint == LooksComma) {
 			d.e.Hint = LooksMixed // the option that these hints ask for has been given
 		}
-		if d.missesFlags() && e.Classes[traitFlagged].Line == e.Classes[classWord].Line {
+		if d.missesFlags() && e.Flagged.Line == e.Classes[classWord].Line {
 			d.e.Hint = LooksFlagged
 		}
 		d.out = Decision{Type: schema.TypeVarchar, Values: e.except().Count, Nulls: e.nulls, Cell: e.example}

@@ -52,10 +52,13 @@ const (
 	traitMisspelt      // a word that resembles a value: 5 mg, 01/01/25
 	traitUnderWhole    // <18
 	traitOverWhole     // >65
-	traitFlagged       // 5.9 H: a number if the field's flags are cut, and otherwise a word
 	classCount
 
 	firstTrait = traitInteger
+
+	// traitFlagged marks 5.9 H, which is a number if the field's flags are cut, and otherwise a word. It is counted in
+	// Evidence.Flagged, because the length of Evidence.Classes is part of the protocol.
+	traitFlagged = classCount
 )
 
 // Occurrence counts cells of one kind and locates the first.
@@ -93,6 +96,7 @@ type Evidence struct {
 	Precise bool   `json:"precise,omitempty"` // some fraction has digits that a DOUBLE would lose
 
 	Lists       Occurrence `json:"lists,omitzero"`          // words like 16,18,45
+	Flagged     Occurrence `json:"flagged,omitzero"`        // cells with traitFlagged
 	TwoWayWhole int        `json:"two_way_whole,omitempty"` // like Whole, of examined cells like 1.234
 	Hundreds    bool       `json:"hundreds,omitempty"`      // some examined number is like 987 or 987,5
 	DateParts   [2]uint16  `json:"date_parts,omitzero"`     // bits for the numbers in dates with two readings
@@ -151,6 +155,8 @@ func placeBit(scale int) uint64 { return 1 << min(scale, 63) }
 
 func (e *Evidence) has(c class) bool { return e.Classes[c].Count > 0 }
 
+func (e *Evidence) hasFlags() bool { return e.Flagged.Count > 0 }
+
 func (e *Evidence) count(c class) int64 { return e.Classes[c].Count }
 
 func (e *Evidence) sum(classes ...class) (o Occurrence) {
@@ -181,6 +187,7 @@ func (e *Evidence) present() (set classSet) {
 	for c := range classCount {
 		set.addIf(c, e.has(c))
 	}
+	set.addIf(traitFlagged, e.hasFlags())
 	return set
 }
 
@@ -210,6 +217,7 @@ func (e *Evidence) merge(other *Evidence, lineOffset int64) {
 	e.Scale = [2]int{max(e.Scale[0], other.Scale[0]), max(e.Scale[1], other.Scale[1])}
 	e.Places |= other.Places
 	e.Lists.add(shifted(other.Lists))
+	e.Flagged.add(shifted(other.Flagged))
 	e.PowerWhole = max(e.PowerWhole, other.PowerWhole)
 	e.Identifiers.add(other.Identifiers)
 	e.Limits.add(other.Limits)

@@ -15,3 +15,9 @@ func TestCutFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestRespellKeepsTheFlag(t *testing.T) {
+	if got, ok := (Spelling{Point: ',', Flagged: true}).Respell(nil, []byte("<1,234 (L)")); string(got) != "<1.234 (L)" || !ok {
+		t.Errorf("got %q", got)
+	}
+}

@@ -157,8 +157,10 @@ func (n *Inference) lookup(k *classifier, cache []cachedCell, data []byte, f csv
 
 // add counts one cell. Cells must arrive in file order.
 func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
-	if info.classes.has(traitFlagged) && info.classes.has(classNumber) {
-		if number := cutFlag(trim(cell)); number != nil {
+	if info.classes.has(traitFlagged) {
+		info.classes &^= 1 << traitFlagged
+		e.Flagged.add(Occurrence{1, line})
+		if number := cutFlag(trim(cell)); number != nil && info.classes.has(classNumber) {
 			cell = number
 		}
 	}

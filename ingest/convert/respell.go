@@ -51,7 +51,7 @@ func (n *Inference) Spellings() []Spelling {
 			out[field].Doubtful = true
 			if point := d.choosePoint(); point.why != "" {
 				out[field] = Spelling{Point: point.value, Assumed: point.assumed}
-				out[field].Flagged = e.has(traitFlagged) && n.rules.cutsFlags(field)
+				out[field].Flagged = e.hasFlags() && n.rules.cutsFlags(field)
 			}
 		}
 	}

@@ -23,7 +23,7 @@ const (
 	quotedNullAll   = "all"   // those and ""
 )
 
-// applyCellOptions applies tz=, date_formats=, subseconds=, places=, odd_cells= and quoted_null=.
+// applyCellOptions applies tz=, date_formats=, subseconds=, places=, flags=, odd_cells= and quoted_null=.
 func (o *Options) applyCellOptions(d *Dialect) error {
 	if _, err := expr.Location(o.TimeZone); err != nil {
 		return loadoption.BadValue("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
@@ -34,6 +34,10 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	if o.Decimals != "" && !decimalsList.MatchString(o.Decimals) {
 		return loadoption.BadValue("decimals", o.Decimals, "column:. or column:, and | between several")
 	}
+	if o.DateFormat == timefmt.Serial || o.TimestampFormat == timefmt.Serial {
+		// For the whole file, it would turn every number of five digits into a date.
+		return loadoption.BadValue("date_format", timefmt.Serial, "date_formats=COLUMN:serial, which names the column")
+	}
 	d.Decimals = cmp.Or(o.Decimals, d.Decimals)
 	d.TimeZone = cmp.Or(o.TimeZone, d.TimeZone)
 	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
@@ -41,6 +45,7 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	_, err := parseDateFormats(o.DateFormats)
 	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "cut", &d.CutSubseconds),
 		applyChoice("places", o.Places, "round", &d.RoundPlaces),
+		applyChoice("flags", o.Flags, "cut", &d.CutFlags),
 		applyChoice("odd_cells", o.OddCells, "keep", &d.KeepOddCells))
 }
 
@@ -87,6 +92,9 @@ func parseDateFormats(list string) (formats []columnFormat, err error) {
 	return formats, nil
 }
 
+// HasSerialDates reports whether a value of date_formats= gives some column the pattern timefmt.Serial.
+func HasSerialDates(list string) bool { return strings.Contains(list+"|", ":"+timefmt.Serial+"|") }
+
 // FieldFormats resolves date_formats= against the fields named so far. If it names an unknown column, the other formats
 // are returned along with the error.
 func (f *File) FieldFormats() (map[int]*timefmt.Pattern, error) {
@@ -113,6 +121,7 @@ func (f *File) FieldFormats() (map[int]*timefmt.Pattern, error) {
 func (f *File) addCellRules(r *convert.Rules) (err error) {
 	d := &f.Dialect
 	r.NoThousands = d.NoThousands
+	r.CutFlags, r.FlagFields = d.CutFlags, f.FlagFields()
 	r.CommaLocale, r.Semicolons = d.Delimiter != ",", d.Delimiter == ";"
 	r.QuotedEmptyNull = d.QuotedNull == quotedNullAll
 	r.QuotedNull = r.QuotedEmptyNull || d.QuotedNull == quotedNullWords

@@ -79,6 +79,12 @@ func (m *Mapping) Needs(t *schema.Table) catalog.Capability {
 	if dialect.HasRanges(m.Columns, t) {
 		return catalog.CapRangeFields
 	}
+	if m.Options["flags"] != "" {
+		return catalog.CapCutFlags
+	}
+	if dialect.HasSerialDates(m.Options["date_formats"]) {
+		return catalog.CapSerialDates
+	}
 	if dialect.HasMerges(m.Columns) || m.Options["preset"] != "" {
 		return catalog.CapMergedFields
 	}

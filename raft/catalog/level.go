@@ -159,6 +159,10 @@ const (
 	CapProvenance = Capability(LevelSix)
 	// CapRangeFields allows mappings in which one heading fills both limits of a reference range.
 	CapRangeFields = Capability(LevelSix)
+	// CapCutFlags allows mappings and distributed loads with flags=cut.
+	CapCutFlags = Capability(LevelSix)
+	// CapSerialDates allows mappings and distributed loads with the date pattern "serial".
+	CapSerialDates = Capability(LevelSix)
 )
 
 // Level returns the lowest level that has the capability.

@@ -57,7 +57,8 @@ func (ld *load) unpivot(sent *dialect.File) (*dialect.File, error) {
 		if len(strays) > 0 {
 			err = errs.New(errs.Meaning, "unknown-column", "the source's mapping does not say what these headings of "+
 				"the wide file are: %s; nothing was loaded", naming.Abridge(strays)).
-				WithHint("a steward adds a new test to the mapping; give any other heading its column with columns=")
+				WithHint("a steward adds a new test to the mapping, with assay table mapping set TABLE SOURCE --add " +
+					"--tests 'HEADING:UNIT'; give any other heading its column with columns=")
 		}
 	}
 	if err != nil {

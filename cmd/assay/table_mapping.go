@@ -93,6 +93,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 	var (
 		columns, tests string
 		options        []string
+		adds           bool
 	)
 	cmd := &cobra.Command{
 		Use:     "set TABLE SOURCE",
@@ -104,6 +105,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 	addSetFlag(cmd, &options, profile.MappingOptions())
 	cmd.Flags().StringVar(&tests, "tests", "",
 		"the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
+	cmd.Flags().BoolVar(&adds, "add", false, "add to the mapping that the source has or follows, instead of replacing it")
 	cmd.MarkFlagsOneRequired("columns", "set", "tests")
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
@@ -123,6 +125,11 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 			m.Options[name] = text
 		}
 
+		if adds {
+			if err := addPresentMapping(ctx, c, args[0], args[1], &m); err != nil {
+				return err
+			}
+		}
 		path := tablePath(args[0]) + "/mappings/" + url.PathEscape(args[1])
 		if err := c.Call(ctx, http.MethodPut, path, m, nil); err != nil {
 			return err
@@ -131,6 +138,32 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 		return err
 	})
 	return cmd
+}
+
+// addPresentMapping completes m with what it does not mention of the mapping by which a source's files are read now.
+func addPresentMapping(ctx context.Context, c *client.Client, table, source string, m *profile.Mapping) error {
+	all, err := client.List[listedMapping](ctx, c, tablePath(table)+"/mappings")
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{source, "*"} {
+		at := slices.IndexFunc(all, func(l listedMapping) bool { return l.Source == name })
+		if at < 0 {
+			continue
+		}
+		now := all[at].Mapping
+		m.Columns = m.Columns.Over(now.Columns)
+		m.Options, m.Tests = overlaid(now.Options, m.Options), overlaid(now.Tests, m.Tests)
+		break
+	}
+	return nil
+}
+
+func overlaid[M ~map[string]V, V any](below, above M) M {
+	both := M{}
+	maps.Copy(both, below)
+	maps.Copy(both, above)
+	return both
 }
 
 func parseTests(text string) (profile.Tests, error) {

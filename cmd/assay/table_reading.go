@@ -21,7 +21,8 @@ func (tc tableCmd) settleQuestions(
 ) (*blueprint.Blueprint, error) {
 	for {
 		b, err := f.propose(sample)
-		if err != nil || len(b.Questions) == 0 || f.dryRun || !cli.IsTerminal(tc.term.In) {
+		isWatched := cli.IsTerminal(tc.term.In) && cli.IsTerminal(tc.term.Err)
+		if err != nil || len(b.Questions) == 0 || f.dryRun || !isWatched {
 			return b, err
 		}
 
@@ -31,11 +32,12 @@ func (tc tableCmd) settleQuestions(
 		case err != nil:
 			return nil, err
 		case answer == "":
-			return nil, cli.Usagef("nothing was created; answer with --%s COLUMN", flagOf(q.Role))
+			return nil, cli.Usagef("nothing was created; answer with --%s", flagOf(q.Role))
+		case slices.Contains(q.Choices, answer):
 		case b.Column(answer) == nil && strings.EqualFold(answer, "none"):
 			answer = ""
 		case b.Column(answer) == nil:
-			fmt.Fprintf(tc.term.Err, "%s has no column %q\n", f.from, answer)
+			fmt.Fprintf(tc.term.Err, "%q is no choice, and no column of %s\n", answer, f.from)
 			continue
 		}
 		if err := f.set.Set(flagOf(q.Role), answer); err != nil {

@@ -23,10 +23,11 @@ import (
 type sampleFlags struct {
 	set             *pflag.FlagSet
 	from, withdrawn string
+	layout          string
 	reading         sniffFlags
 	key, keep, omit []string
 
-	unprotected, loadDoubtful, sharedNumbers, wide, dryRun bool
+	unprotected, loadDoubtful, sharedNumbers, dryRun bool
 }
 
 func roleFlags(b *blueprint.Blueprint) []roleFlag {
@@ -48,7 +49,7 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	fl.BoolVar(&f.unprotected, "unprotected", false, "let readers see patients' numbers")
 	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
 	fl.BoolVar(&f.sharedNumbers, "shared-patient-numbers", false, "a patient has the same number at all hospitals")
-	fl.BoolVar(&f.wide, "wide", false, "keep a column for each test, if the sample has those")
+	fl.StringVar(&f.layout, "layout", "", "for a sample with a column for each test: long, or wide to keep those columns")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "only print the proposal")
 
 	cmd.Flags().AddFlagSet(fl)
@@ -95,7 +96,10 @@ func (f *sampleFlags) propose(sniffed *ingest.Sniffed) (*blueprint.Blueprint, er
 			chosen[role] = flag.Value.String()
 		}
 	}
-	b := blueprint.Propose(sniffed, chosen)
+	if !slices.Contains([]string{"", blueprint.LongLayout, blueprint.WideLayout}, f.layout) {
+		return nil, cli.Usagef("--layout is long or wide")
+	}
+	b := blueprint.ProposeAs(sniffed, chosen, f.layout)
 	b.Questions = slices.DeleteFunc(b.Questions, func(q blueprint.Question) bool { return f.set.Changed(flagOf(q.Role)) })
 	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = f.unprotected, f.loadDoubtful, f.sharedNumbers
 	for _, role := range roleFlags(b) {
@@ -120,11 +124,6 @@ func (f *sampleFlags) propose(sniffed *ingest.Sniffed) (*blueprint.Blueprint, er
 			return nil, cli.Usagef("--withdrawn-when needs a key; add --key")
 		}
 		b.Withdrawn = &blueprint.Withdrawn{Column: column, Values: strings.Split(values, ",")}
-	}
-	for i, c := range b.Columns {
-		if f.wide && (c.ReadAs == blueprint.AsTest || c.ReadAs == blueprint.BesideTest) {
-			b.Columns[i].Keep()
-		}
 	}
 	for _, heading := range slices.Concat(f.keep, f.omit) {
 		c := b.Column(heading)

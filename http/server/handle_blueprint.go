@@ -26,7 +26,7 @@ func (h uploadHandlers) blueprintRoute() route {
 		id: "proposeTable", tag: "uploads", nodeLocal: relay.Uploads,
 		summary: "Propose a table for files like this one",
 		rule:    gate.Needs(access.Load), audit: trail.Ahead,
-		params:     append(ingest.DialectParameters(), "patient_column", "test_column", "value_column"),
+		params:     append(ingest.DialectParameters(), "patient_column", "test_column", "value_column", "layout"),
 		readsCells: true,
 		request:    noBody(),
 		responses:  okJSON[blueprint.Blueprint]("the proposal"),
@@ -78,7 +78,7 @@ func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 				chosen[blueprint.Roles()[role]] = heading
 			}
 		}
-		return blueprint.Propose(file, chosen)
+		return blueprint.ProposeAs(file, chosen, paramsOf(r).text("layout"))
 	})
 }
 

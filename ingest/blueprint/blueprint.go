@@ -135,6 +135,11 @@ func (b *Blueprint) Column(heading string) *Column {
 			return &b.Columns[i]
 		}
 	}
+	for i := range b.Columns { // a load respells "K (mmol/L)"
+		if heading != "" && dialect.SameName(b.Columns[i].Heading, heading) {
+			return &b.Columns[i]
+		}
+	}
 	return nil
 }
 

@@ -12,6 +12,17 @@ import (
 // Propose returns the blueprint that suits a file. chosen has the headings of the roles that a person has decided, or
 // "" if no column is to have one.
 func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string) *Blueprint {
+	return ProposeAs(file, chosen, "")
+}
+
+// The layouts of a table for a file that may have a column for each test.
+const (
+	LongLayout = "long" // a row for each result
+	WideLayout = "wide" // the file's own columns
+)
+
+// ProposeAs is Propose once a person has chosen the layout. It may be empty.
+func ProposeAs(file *ingest.Sniffed, chosen map[meaning.Role]string, layout string) *Blueprint {
 	b := &Blueprint{}
 	var headings []string
 	for _, c := range file.Columns {
@@ -30,18 +41,25 @@ func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string) *Blueprint {
 	p.roles = meaning.Assign(p.fields, declared)
 
 	b.Patient = p.roles.Named(meaning.Patient)
-	if tests := p.roles.TestColumns(); tests != nil {
-		p.proposeTests(tests)
-	} else {
+	wideness := p.roles.Wideness()
+	isWide := wideness != meaning.NotWide
+	switch {
+	case layout == LongLayout && (isWide || p.roles.Heading(meaning.Test) == ""),
+		layout == "" && wideness >= meaning.ProbablyWide:
+		p.proposeTests(p.roles.TestColumns())
+	case !isWide:
 		p.proposeMeasure()
-		p.proposeKey()
+	}
+	p.proposeKey()
+	if layout == "" && isWide && wideness != meaning.SurelyWide {
+		p.askLayout()
 	}
 	for i := range file.Columns {
 		if b.Columns[i].ReadAs == "" {
 			p.proposeColumn(i)
 		}
 	}
-	p.ask()
+	p.ask(isWide)
 	if c := b.Column(b.Measure.Time); c != nil && c.Type.Kind == schema.Date && p.roles.Heading(meaning.Clock) == "" {
 		b.Measure.TimeZone = "UTC" // in another, a day would begin on the one before for those who ask in UTC
 	}
@@ -181,7 +199,11 @@ func (p *proposer) proposeKey() {
 	// One repeat in fifty rows is tolerated, since a file may amend some of its own results. A longer key is better if
 	// it tells those apart, as the time does for the three values of a tolerance test.
 	fewest := len(p.file.Rows)/50 + 1
-	for _, key := range [][]string{{result}, {result, test}, {sample, test}, {sample, test, time}} {
+	keys := [][]string{{result}, {result, test}, {sample, test}, {sample, test, time}}
+	if c := p.Column(test); c != nil && c.Added { // a line has several results
+		keys = keys[1:]
+	}
+	for _, key := range keys {
 		if repeats, usable := p.repeatsOf(key); usable && repeats < fewest && (p.Key == nil || p.Key[0] == key[0]) {
 			p.Key, fewest = key, repeats
 		}

@@ -2,15 +2,16 @@ package blueprint
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/meaning"
 )
 
 // Question asks which column has a role. The blueprint has the first choice, or else none.
 type Question struct {
-	Role    string   `json:"role"` // patient, or a member of the measure
+	Role    string   `json:"role"` // patient, a member of the measure, or layout
 	Text    string   `json:"text"`
-	Choices []string `json:"choices"` // headings
+	Choices []string `json:"choices"` // headings, or layouts
 }
 
 // Roles has the roles that a person can choose, by their names in a blueprint.
@@ -34,9 +35,20 @@ func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) 
 	}
 }
 
-// ask adds a question wherever two columns are close, or none fits.
-func (p *proposer) ask() {
-	if p.Patient == "" {
+func (p *proposer) askLayout() {
+	choices := []string{WideLayout, LongLayout}
+	if p.HasMeasure() {
+		slices.Reverse(choices)
+	}
+	p.Questions = append(p.Questions, Question{"layout", "Is each column of numbers a test? Then a long table gets a " +
+		"row for each result. Otherwise a wide one keeps the file's columns.", choices})
+}
+
+// ask adds a question wherever two columns are close, or none fits. isWide says that a line may have several results.
+func (p *proposer) ask(isWide bool) {
+	const columnsOfAList = 4
+	mayBeList := !p.HasMeasure() && p.roles.Heading(meaning.Time) == "" && len(p.fields) <= columnsOfAList
+	if p.Patient == "" && !mayBeList {
 		p.addQuestion(meaning.Patient, "No heading says so.", p.roles.Candidates(meaning.Patient))
 	}
 	for _, doubt := range p.roles.Doubts() {
@@ -55,11 +67,21 @@ func (p *proposer) ask() {
 		}
 	}
 
+	if p.HasMeasure() && p.roles.Heading(meaning.Time) == "" {
+		var named []string
+		for i, field := range p.fields {
+			if meaning.NamesSamplingTime(field.Heading) && len(p.filledCells(i)) > 0 && !p.hasRole(field.Heading) {
+				named = append(named, field.Heading)
+			}
+		}
+		p.addQuestion(meaning.Time, "No column has dates that are known as such.", named)
+	}
+
 	// A list of patients has neither a test nor a value, and is asked about neither.
 	hasTest, hasValue := p.roles.Heading(meaning.Test) != "", p.roles.Heading(meaning.Value) != ""
 	const without = "Without one, the table gets no checks per test and no standard units."
 	switch {
-	case p.HasMeasure() || p.Patient == "" && p.roles.Heading(meaning.Time) == "":
+	case p.HasMeasure() || isWide || p.Patient == "" && p.roles.Heading(meaning.Time) == "":
 	case hasValue && !hasTest:
 		p.addQuestion(meaning.Test, without, p.roles.Candidates(meaning.Test))
 	case hasTest && !hasValue:

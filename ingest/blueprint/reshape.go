@@ -54,6 +54,9 @@ var unitInHeading = regexp.MustCompile(`^(.+?)\s*[(\[]([^)\]]+)[)\]]$`)
 
 // proposeTests turns a file with a column for each test into a table with a row for each result.
 func (p *proposer) proposeTests(tests []meaning.TestColumn) {
+	if len(tests) == 0 {
+		return
+	}
 	m := &p.Measure
 	p.proposeTime()
 	m.Test = p.add("test", schema.TypeVarchar)
@@ -71,6 +74,9 @@ func (p *proposer) proposeTests(tests []meaning.TestColumn) {
 		c.Test = &profile.Test{Code: c.Spelled, Columns: map[string]string{}}
 		if parts := unitInHeading.FindStringSubmatch(c.Spelled); parts != nil {
 			c.Test.Code, c.Test.Unit = parts[1], parts[2]
+		}
+		if c.Guess = t.Guess; t.Guess {
+			c.Examples = p.fields[t.Index].Examples()
 		}
 		for role, at := range t.Beside {
 			c.Test.Columns[p.use(at, BesideTest).Spelled] = columnOf[role]

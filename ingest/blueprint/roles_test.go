@@ -135,7 +135,7 @@ func TestStatusIsFollowedUnderAnyHeading(t *testing.T) {
 func TestSampleWithAColumnForEachTest(t *testing.T) {
 	file := "patient_id,collected,age,Urea (mg/dL),Platelet count,Platelet unit,VAN_NM,Flu test,Ferritin\n"
 	for i := range 20 {
-		file += fmt.Sprintf("M%d,2025-01-%02d 06:30,%d,2%[1]d.5,2%02[1]d,G/L,0%[1]d,negative,\n", i%9, 1+i*3/2, 30+i%9)
+		file += fmt.Sprintf("M%d,2025-01-%02d 06:30,%d,2%[1]d.5,2%02[4]d,G/L,0%[4]d,negative,\n", i%9, 1+i*3/2, 30+i%9, i%10)
 	}
 	p := setUp(t, file)
 	p.send(file, january, "leading zeros")
@@ -152,6 +152,32 @@ func TestSampleWithAColumnForEachTest(t *testing.T) {
 	if err := kept.Resolve(); err != nil || kept.HasMeasure() || len(kept.Columns) != 9 {
 		t.Errorf("keeping every column gives %+v: %v", kept, err)
 	}
+}
+
+func TestOnlyMeasurementsBecomeTests(t *testing.T) {
+	sample := func(header string) string {
+		for i := range 20 {
+			header += fmt.Sprintf("\nS%d,M%d,2025-01-%02d 06:30,%d,1%[1]d.5,2%[1]d.5,%[5]s", 700+i, i%9, 1+i*3/2, 4100+i%9,
+				[]string{"cancelled", "final"}[min(i, 1)])
+		}
+		return header + "\n"
+	}
+	visits := propose(t, sample("visit_id,patient_id,admitted,Kasse,total_charge,copay,outcome"))
+	if visits.HasMeasure() || len(visits.Questions) != 1 || visits.Questions[0].Role != "layout" {
+		t.Errorf("a list of visits gets %+v and %+v", visits.Measure, visits.Questions)
+	}
+
+	file := sample("sample_id,patient_id,date,Kasse,Prothrombin time,Low density lipoprotein,status")
+	p := setUp(t, file)
+	p.send(file, january, `no column "unit"`)
+	p.wantRows("results", "M", 38)
+	p.wantRows("results", `,410\d,final,(Prothrombin time|Low density lipoprotein),`, 38)
+}
+
+func TestTextOfALaterMonthJoinsItsNumber(t *testing.T) {
+	p := setUp(t, export("patient taken test result_numeric=number result_text=empty unit"))
+	p.send(export("patient taken test result_numeric=plain result_text=rest unit"), january, "")
+	p.wantRows("results", `TROP,0\.0100,<,`, 8)
 }
 
 func TestZoneAppliesWithoutATest(t *testing.T) {

@@ -56,7 +56,7 @@ const (
 
 func (s *rowSet) add(line int64) {
 	s.Count++
-	if len(s.Lines) < maxLines {
+	if len(s.Lines) < maxLines && !slices.Contains(s.Lines, line) { // a line of a wide file has several rows
 		s.Lines = append(s.Lines, line)
 	}
 }

@@ -46,10 +46,14 @@ func (a *Assignment) judgeValue() {
 		lost, _ := value.beside(c, nil)
 		switch {
 		case more == 0:
+			// The first <0.5 may come after the sample, and a column of numbers has no room for it.
+			if clashes == 0 && isNamed && c.words.hasAny(aLabel) && value.words.hasAny(aNumeral) {
+				a.valueParts = append(a.valueParts, c)
+			}
 		case clashes > 0:
-			if isNamed && c.suits(Value) && !a.declared[Value] {
+			if isNamed && c.holdsNumbers() && !a.declared[Value] {
 				a.rivals[Value] = append(a.rivals[Value], c)
-			} else if isNamed && !a.declared[Value] {
+			} else if isNamed && clashes < more && !a.declared[Value] {
 				a.faults[Value] = "column " + c.Heading + " has results that it lacks, and others that differ from its own"
 			}
 		case lost == 0 && c.suits(Value) && !a.declared[Value]:

@@ -119,6 +119,12 @@ func Names(text string, role Role) bool {
 	return h.score(role) > 0
 }
 
+// NamesSamplingTime reports whether a heading says that, and nothing else.
+func NamesSamplingTime(text string) bool {
+	h := parseHeading(text)
+	return h.score(Time) >= sureScore
+}
+
 // suits reports whether the values of a column allow a role.
 func (c *column) suits(role Role) bool {
 	if c.isBlank() {

@@ -3,45 +3,91 @@ package meaning
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // TestColumn is one of a file that has a column for each test. Its members are indexes of columns.
 type TestColumn struct {
 	Index  int
 	Beside map[Role]int // its Unit, Low and High
+	Guess  bool         // it has neither a unit nor fractions, as the number of a room has not
 }
+
+var fourDigitCell = regexp.MustCompile(`^\d{4}$`)
 
 var findingCell = regexp.MustCompile(`(?i)^(neg|pos|(not[ _]|non-?)?(detected|reactive)|trace|[-+]+$|[sir]$)`)
 
-// TestColumns returns the columns that each hold one test's results, or nil if a line of the file is one result. It
-// takes from them the roles that were guessed for a result.
-func (a *Assignment) TestColumns() (tests []TestColumn) {
-	var numeric []*column
-	for i, c := range a.columns {
-		if !a.namesATest(c) {
-			continue
-		}
-		hasNumbers := c.holdsNumbers() && !c.holdsDates() && (c.holdsFractions() || !c.mostly(longNumberCell) ||
-			c.words.bracket != "")
-		if hasNumbers {
-			numeric = append(numeric, c)
-		}
-		if hasNumbers || c.isBlank() && c.words.saysNothing() || c.mostly(findingCell) {
-			tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}})
-		}
-	}
-	isEnough := len(numeric) >= 4 || len(numeric) >= 2 && a.holders[Time] != nil
+// Wideness says how much speaks for a file having a column for each test.
+type Wideness uint8
+
+// The degrees of wideness. A list of visits with their costs also has a patient, a date and some numbers.
+const (
+	NotWide Wideness = iota
+	PerhapsWide
+	ProbablyWide
+	SurelyWide
+)
+
+// Wideness judges the layout of a file.
+func (a *Assignment) Wideness() Wideness {
+	const many = 5
+	numeric := slices.DeleteFunc(slices.Clone(a.columns), func(c *column) bool {
+		return !a.namesATest(c) || !a.holdsMeasurements(c)
+	})
+	time := a.holders[Time]
+	isEnough := len(numeric) >= 4 || len(numeric) >= 2 && time != nil
 	if !isEnough || a.holders[Patient] == nil || a.isLong(numeric) {
-		return nil
+		return NotWide
 	}
 
+	isOfSamples := a.holders[SampleID] != nil || time != nil && time.words.hasAny(aSampling|aSample)
+	hasUnits := slices.ContainsFunc(a.columns, func(c *column) bool {
+		return IsUnit(bracketedText(c.Heading)) || c.words.hasAny(aUnit) && c.mostly(unitCell)
+	})
+	switch {
+	case isOfSamples || hasUnits:
+		return SurelyWide
+	case len(numeric) >= many:
+		return ProbablyWide
+	}
+	return PerhapsWide
+}
+
+// bracketedText returns the unit in "K (mmol/L)". A load has replaced its slash.
+func bracketedText(heading string) string {
+	return strings.ReplaceAll(strings.Trim(bracketed.FindString(heading), "()[]"), "_", "/")
+}
+
+// holdsMeasurements tells results from the numbers that belong to a patient, such as an insurer's.
+func (a *Assignment) holdsMeasurements(c *column) bool {
+	if !c.holdsNumbers() || c.holdsDates() {
+		return false
+	}
+	if c.holdsFractions() || c.words.bracket != "" || a.holders[Patient] == nil {
+		return true
+	}
+	further, patients := c.variants(a.holders[Patient])
+	isConstant := further == 0 && c.filled-patients >= minRows/2 && len(c.counts) > 1
+	isSerial := c.share(fourDigitCell) == 1 && len(c.counts) == patients && patients >= 4*minRows
+	return !isConstant && !isSerial && !c.mostly(longNumberCell)
+}
+
+// TestColumns returns the columns that each hold one test's results. It takes from them the roles that were guessed
+// for a result.
+func (a *Assignment) TestColumns() (tests []TestColumn) {
+	for i, c := range a.columns {
+		if a.namesATest(c) && (a.holdsMeasurements(c) || c.isBlank() && c.words.saysNothing() || c.mostly(findingCell)) {
+			isGuess := !c.isBlank() && !c.holdsFractions() && c.words.bracket == ""
+			tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: isGuess})
+		}
+	}
 	for _, role := range []Role{Test, TestName, Value, Sign, Unit, Low, High, Range} {
 		a.holders[role] = nil
 	}
 	a.valueParts = nil
 	for i, c := range a.columns {
 		for _, role := range []Role{Unit, Low, High} {
-			if c.words.score(role) > 0 && c.suits(role) {
+			if c.words.score(role) > 0 && c.suits(role) && !a.namesATest(c) {
 				a.placeBeside(tests, role, i)
 			}
 		}
@@ -54,7 +100,14 @@ func (a *Assignment) namesATest(c *column) bool {
 	const ofAnalytes = ofResult | aValue | aName | aNumeral | aNamePart | somethingElse
 	isOther := slices.Contains([]Role{Patient, ResultID, SampleID, Time, Clock, Status}, a.roleOf(c))
 	hasOwnWord := len(c.words.unknown) > 0 || c.words.concepts == aName // WHONET's VAN_NM
-	return !isOther && !c.isTyped() && hasOwnWord && ofAnalytes.hasAll(c.words.concepts)
+	words := c.words.concepts
+
+	// "Prothrombin time" and "Low density lipoprotein" are tests, while "K low" belongs to the column "K".
+	isOfAnother := func(other *column) bool { return other != c && slices.Equal(other.words.unknown, c.words.unknown) }
+	if words.hasAny(aTime|aLow|aHigh) && c.holdsNumbers() && !slices.ContainsFunc(a.columns, isOfAnother) {
+		words &^= aTime | aLow | aHigh
+	}
+	return !isOther && !c.isTyped() && hasOwnWord && ofAnalytes.hasAll(words)
 }
 
 // isLong reports whether the file's test and value account for its numbers.

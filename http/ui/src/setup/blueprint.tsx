@@ -12,7 +12,7 @@ import { measure } from "../text/measure";
 import { setupText } from "../text/setup";
 import { Checkbox, type Choice, Form, Input, Select } from "../widgets/form";
 import { List } from "../widgets/list";
-import { Notice } from "../widgets/notice";
+import { Failure, Notice } from "../widgets/notice";
 import { type Reading, Understood } from "./understood";
 
 interface Planned {
@@ -46,13 +46,14 @@ export interface Blueprint {
   unprotected?: boolean;
   load_doubtful?: boolean;
   reject_odd_cells?: boolean;
+  keep_words?: boolean;
   withdrawn?: { column: string; values: string[] };
   /** What is still to be decided. */
   questions?: Question[];
 }
 
 interface Question {
-  role: "patient" | RoleName;
+  role: "patient" | "layout" | RoleName;
   text: string;
   choices: string[];
 }
@@ -64,8 +65,8 @@ interface Props {
   draftOf: string;
   name: string;
   proposed: Blueprint;
-  /** Proposes again, for another column of patients. */
-  proposeFor(patient: string): Promise<Blueprint>;
+  /** Proposes again, for another column of patients or another layout. */
+  proposeFor(patient?: string, layout?: string): Promise<Blueprint>;
   /** Applies a plan to the first rows of the file. */
   read(plan: Blueprint): Promise<Reading>;
   create(name: string, plan: Blueprint): Promise<void>;
@@ -105,6 +106,26 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, creat
   const questions = plan.reference
     ? []
     : (plan.questions ?? []).filter((q) => q.role !== "patient" || !plan.unprotected);
+  const layoutQuestion = questions.find(({ role }) => role === "layout");
+  const [layout, setLayout] = useState("");
+  const relaid = useLoad(
+    async (abort) => {
+      if (!layout) return;
+      const next = await proposeFor(plan.patient, layout);
+      abort.throwIfAborted();
+      const columns = next.columns.map((column): Planned => ({ ...column, examples: undefined }));
+      const measure = { time_zone: plan.measure?.time_zone, ...next.measure };
+      change({
+        columns,
+        measure,
+        key: next.key,
+        withdrawn: next.withdrawn,
+        questions: next.questions,
+        keep_words: next.keep_words,
+      });
+    },
+    [layout],
+  );
   const joins = plan.columns.map(({ name, part_of }) => [!name, part_of]);
   const reading = useLoad(() => read(plan), [plan.patient, { ...plan.measure, time_zone: "" }, joins]);
 
@@ -141,16 +162,29 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, creat
           ))}
         </Notice>
       )}
-      {questions.map((q) => (
-        <Notice key={q.role} tone="warn">
+      {layoutQuestion && (
+        <Notice tone="warn">
           <Select
-            label={q.text}
-            value=""
-            choices={[...q.choices, [NONE_OF_THEM, setupText.noneOfThem]]}
-            onChange={(heading) => change(withRole(plan, q.role, heading === NONE_OF_THEM ? "" : heading))}
+            label={layoutQuestion.text}
+            value={layout}
+            choices={Object.entries(setupText.layouts)}
+            onChange={setLayout}
           />
         </Notice>
-      ))}
+      )}
+      {relaid.error ? <Failure error={relaid.error} /> : null}
+      {questions
+        .filter(({ role }) => role !== "layout")
+        .map((q) => (
+          <Notice key={q.role} tone="warn">
+            <Select
+              label={q.text}
+              value=""
+              choices={[...q.choices, [NONE_OF_THEM, setupText.noneOfThem]]}
+              onChange={(heading) => change(withRole(plan, q.role, heading === NONE_OF_THEM ? "" : heading))}
+            />
+          </Notice>
+        ))}
       <Roles plan={plan} change={change} />
       {!plan.reference && reading.data && <Understood reading={reading.data} />}
       <Safeguards plan={plan} change={change} />

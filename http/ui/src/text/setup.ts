@@ -16,6 +16,7 @@ export const setupText = {
   partOf: (heading: string) => `Joined with ${heading}`,
   resultsOf: (test: string, unit?: string) => `Results of the test ${test}${unit ? ` in ${unit}` : ""}`,
   readAs: { range: "Fills both reference limits", beside_test: "Belongs to a test" },
+  layouts: { long: "Long: a row for each result", wide: "Wide: the file's own columns" },
   noneOfThem: "None of them",
   answerFirst: "Answer the questions above first.",
   understood: "What Assay has understood",

@@ -105,7 +105,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 	addSetFlag(cmd, &options, profile.MappingOptions())
 	cmd.Flags().StringVar(&tests, "tests", "",
 		"the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
-	cmd.Flags().BoolVar(&adds, "add", false, "add to the mapping that the source has or follows, instead of replacing it")
+	cmd.Flags().BoolVar(&adds, "add", false, "add to the mapping that the source has or follows, and keep the rest")
 	cmd.MarkFlagsOneRequired("columns", "set", "tests")
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {

@@ -67,7 +67,8 @@ func (tc tableCmd) printReading(r *blueprint.Reading) error {
 	if r.Results == 0 {
 		return nil
 	}
-	fmt.Fprintf(tc.term.Out, "\nIn the first rows, Assay has understood %s, such as:\n", plural.Count(r.Results, "result"))
+	results := plural.Count(r.Results, "result")
+	fmt.Fprintf(tc.term.Out, "\nIn the first rows, Assay has understood %s, such as:\n", results)
 	for _, text := range r.Examples {
 		fmt.Fprintf(tc.term.Out, "  %s\n", strings.Map(printable, text))
 	}
@@ -80,7 +81,8 @@ func (tc tableCmd) printReading(r *blueprint.Reading) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(tc.term.Out, "Without a patient: %d. Without a test: %d. Without a time: %d. Without a value: %d.\n",
+	_, err = fmt.Fprintf(tc.term.Out,
+		"Without a patient: %d. Without a test: %d. Without a time: %d. Without a value: %d.\n",
 		r.Lacking.Patient, r.Lacking.Test, r.Lacking.Time, r.Lacking.Value)
 	return err
 }

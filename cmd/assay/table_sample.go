@@ -49,7 +49,7 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	fl.BoolVar(&f.unprotected, "unprotected", false, "let readers see patients' numbers")
 	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
 	fl.BoolVar(&f.sharedNumbers, "shared-patient-numbers", false, "a patient has the same number at all hospitals")
-	fl.StringVar(&f.layout, "layout", "", "for a sample with a column for each test: long, or wide to keep those columns")
+	fl.StringVar(&f.layout, "layout", "", "for a sample with a column for each test: long, or wide to keep them")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "only print the proposal")
 
 	cmd.Flags().AddFlagSet(fl)
@@ -100,7 +100,8 @@ func (f *sampleFlags) propose(sniffed *ingest.Sniffed) (*blueprint.Blueprint, er
 		return nil, cli.Usagef("--layout is long or wide")
 	}
 	b := blueprint.ProposeAs(sniffed, chosen, f.layout)
-	b.Questions = slices.DeleteFunc(b.Questions, func(q blueprint.Question) bool { return f.set.Changed(flagOf(q.Role)) })
+	isAnswered := func(q blueprint.Question) bool { return f.set.Changed(flagOf(q.Role)) }
+	b.Questions = slices.DeleteFunc(b.Questions, isAnswered)
 	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = f.unprotected, f.loadDoubtful, f.sharedNumbers
 	for _, role := range roleFlags(b) {
 		if flag := f.set.Lookup(role.name); flag.Changed {

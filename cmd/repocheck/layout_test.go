@@ -61,8 +61,9 @@ var innerFloors = map[string][]string{
 	},
 	"ingest": {
 		"spread",
-		"csvscan extsort job loadoption meaning pollute source stored",
+		"csvscan extsort job loadoption pollute source stored",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
+		"meaning",
 		"coverage dialect retype sink",
 		"attach reject rows supersede",
 		"renumber",

@@ -148,7 +148,8 @@ func (b *Blueprint) HasMeasure() bool { return b.Measure.Test+b.Measure.Value !=
 
 // HasZone reports whether the table declares a time zone: it is one of results, or hospitals send it times.
 func (b *Blueprint) HasZone() bool {
-	hasTimes := slices.ContainsFunc(b.Columns, func(c Column) bool { return c.Name != "" && c.Type.Kind == schema.Timestamp })
+	isTime := func(c Column) bool { return c.Name != "" && c.Type.Kind == schema.Timestamp }
+	hasTimes := slices.ContainsFunc(b.Columns, isTime)
 	return b.HasMeasure() || hasTimes && (!b.Reference || b.Measure.TimeZone != "")
 }
 

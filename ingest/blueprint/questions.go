@@ -30,7 +30,8 @@ func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) 
 	}
 	for name, named := range Roles() {
 		if named == role && len(choices) > 0 {
-			p.Questions = append(p.Questions, Question{name, fmt.Sprintf("Which column has %s? %s", what[role], why), choices})
+			text := fmt.Sprintf("Which column has %s? %s", what[role], why)
+			p.Questions = append(p.Questions, Question{name, text, choices})
 		}
 	}
 }

@@ -4,14 +4,13 @@
 //	vocabulary.go, heading.go  split a heading into words, and look those up
 //	column.go                  describes sampled values
 //	roles.go, guess.go         [Assign] the roles of a result: by words that the values bear out, then by values alone
-//	judge_*.go                 let the cells overrule a heading, for the test's code, the patient, the time and the value
+//	judge_*.go                 let the cells overrule a heading, one role in each file
 //	doubt.go                   lists what a person must decide
 //	wide.go                    finds the tests of a file that has a column for each
 //	mapping.go                 [Map] a file's fields to a table's columns
 //	personal.go                finds names, addresses and phone numbers
 //	status.go                  knows the words that cancel a result
 //
-// The position of a column is no evidence, except for the unit beside a test of a wide file.
-//
-// The package has no state and no goroutines.
+// The position of a column is no evidence, except for the unit beside a test of a wide file. The package has no state
+// and no goroutines.
 package meaning

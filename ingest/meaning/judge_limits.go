@@ -13,8 +13,8 @@ type bounded struct {
 }
 
 // judgeLimits completes the value and its two limits with the columns that behave most like them. Limits go with each
-// other, have few values, and enclose most results tightly. That also tells which limits belong to which value in a file
-// that has each result in two units.
+// other, have few values, and enclose most results tightly. That also tells which limits belong to which value in a
+// file that has each result in two units.
 func (a *Assignment) judgeLimits() {
 	var found []bounded
 	values := a.numbersFor(Value)
@@ -67,7 +67,8 @@ func (a *Assignment) numbersFor(role Role) []*column {
 		mayBe := role != Value && c.words.score(role) > 0 ||
 			held == nil && (aReference|aFrom|aTo).hasAll(c.words.concepts)
 		isSerial := c.mostly(longNumberCell) && !c.holdsFractions() && len(c.counts) > c.filled/2
-		return !mayBe || c.filled < minRows || !c.holdsNumbers() || isSerial || role != Value && 2*len(c.counts) > c.filled
+		variesTooMuch := role != Value && 2*len(c.counts) > c.filled
+		return !mayBe || c.filled < minRows || !c.holdsNumbers() || isSerial || variesTooMuch
 	})
 	if a.declared[role] || len(all) > maxCandidates {
 		all = nil

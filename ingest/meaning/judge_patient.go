@@ -47,7 +47,7 @@ func (c *column) holdsIdentifiers() bool {
 	return c.mostly(identifierCell) && c.holdsCodes() && (!c.holdsNumbers() || c.mostly(longNumberCell))
 }
 
-// numbersPatients reports whether a column is a further identifier, even if no patient recurs to show that it is theirs.
+// numbersPatients reports whether a column is a further identifier, even if no patient recurs to show it.
 func (c *column) numbersPatients(patient *column) bool {
 	const minPatients = 3
 	further, patients := c.variants(patient)

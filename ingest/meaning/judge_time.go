@@ -9,8 +9,8 @@ import (
 
 var datePart = regexp.MustCompile(`\d+|\pL{3,}`)
 
-// shareInOneMonth returns the fraction of the rows whose date lies in the commonest month. Whether the day comes first or
-// second need not be known: without one of the two, most dates of a monthly file are equal.
+// shareInOneMonth returns the fraction of the rows whose date lies in the commonest month. Whether the day comes first
+// or second need not be known: without one of the two, most dates of a monthly file are equal.
 func (c *column) shareInOneMonth() float64 {
 	months, most := map[[4]string]int{}, 0
 	for cell, n := range c.counts {
@@ -88,8 +88,8 @@ func (a *Assignment) judgeTime() {
 		return
 	}
 
-	// A heading that speaks of the sample stands, unless its cells are clearly worse. One that only says "time" competes
-	// with the columns that name no other event.
+	// A heading that speaks of the sample stands, unless its cells are clearly worse. One that only says "time"
+	// competes with the columns that name no other event.
 	if held != nil && a.asTime(held) > scores[dates[0]]-0.5 {
 		if held.words.hasAny(aSampling | aSample) {
 			return

@@ -54,7 +54,7 @@ func (a *Assignment) judgeValue() {
 			if isNamed && c.holdsNumbers() && !a.declared[Value] {
 				a.rivals[Value] = append(a.rivals[Value], c)
 			} else if isNamed && clashes < more && !a.declared[Value] {
-				a.faults[Value] = "column " + c.Heading + " has results that it lacks, and others that differ from its own"
+				a.faults[Value] = "column " + c.Heading + " has results that it lacks, and others that differ"
 			}
 		case lost == 0 && c.suits(Value) && !a.declared[Value]:
 			a.give(Value, c, max(a.basis[Value], bySomeWords))

@@ -247,7 +247,8 @@ func (a *Assignment) matchValueToUnit() {
 		if !isConverted {
 			continue
 		}
-		units := slices.DeleteFunc(a.free(), func(c *column) bool { return a.rate(c, Unit) == 0 || !goTogether(value, c) })
+		isUnfit := func(c *column) bool { return a.rate(c, Unit) == 0 || !goTogether(value, c) }
+		units := slices.DeleteFunc(a.free(), isUnfit)
 		switch {
 		case goTogether(value, unit):
 			if len(units) == 0 {
@@ -302,7 +303,8 @@ func (a *Assignment) choose(role Role, score func(*column) float64) (isClear boo
 			best, a.holders[role] = points[c], c
 		}
 	}
-	a.rivals[role] = slices.DeleteFunc(a.free(), func(c *column) bool { return points[c] == 0 || best-points[c] > 0.02 })
+	isBehind := func(c *column) bool { return points[c] == 0 || best-points[c] > 0.02 }
+	a.rivals[role] = slices.DeleteFunc(a.free(), isBehind)
 
 	isClear = best > 0 && len(a.rivals[role]) == 0
 	switch {

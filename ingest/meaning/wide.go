@@ -76,7 +76,8 @@ func (a *Assignment) holdsMeasurements(c *column) bool {
 // for a result.
 func (a *Assignment) TestColumns() (tests []TestColumn) {
 	for i, c := range a.columns {
-		if a.namesATest(c) && (a.holdsMeasurements(c) || c.isBlank() && c.words.saysNothing() || c.mostly(findingCell)) {
+		isUnused := c.isBlank() && c.words.saysNothing() // nobody has had that test this month
+		if a.namesATest(c) && (a.holdsMeasurements(c) || isUnused || c.mostly(findingCell)) {
 			isGuess := !c.isBlank() && !c.holdsFractions() && c.words.bracket == ""
 			tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: isGuess})
 		}

@@ -330,8 +330,8 @@ func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Ta
 	return measure.Declare(ctx, cat, t, b.Measure)
 }
 
-// settleZone gives the table's zone to a platform that has none, and lets the table follow the platform if they agree.
-// UTC always stays the table's own, because that is how dates without a time keep their day.
+// settleZone gives the zone of a table of results to a platform that has none, and lets a table follow the platform if
+// they agree. UTC always stays the table's own, because that is how dates without a time keep their day.
 func (b *Blueprint) settleZone(ctx context.Context, cat tables.Catalog) error {
 	settings, err := platform.Of(cat.Snapshot())
 	if err != nil {
@@ -343,7 +343,7 @@ func (b *Blueprint) settleZone(ctx context.Context, cat tables.Catalog) error {
 	case zone == "UTC", zone == measure.PlatformZone:
 	case zone == "", zone == settings.TimeZone:
 		b.Measure.TimeZone = measure.PlatformZone
-	case settings.TimeZone == "" && b.SetsPlatform:
+	case settings.TimeZone == "" && b.SetsPlatform && b.HasMeasure():
 		settings.TimeZone = zone
 		b.Measure.TimeZone = measure.PlatformZone
 		return platform.Set(ctx, cat, settings)

@@ -62,6 +62,7 @@ story("a steward defines a table from a file", "steward1", async (p) => {
   // The stories of this cluster start from a plain table, and add what they are about.
   for (const role of ["Patient number", "Test", "Value"]) await p.choose(role, "None");
   for (const box of [/^Protect patients/, /^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
+  await p.choose("Time zone", "The platform's (UTC)");
   await p.choose("Type: value", "number · DECIMAL(18,2)");
   await p.click("Create table");
   await p.notified("The table is ready");

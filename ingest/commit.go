@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -131,6 +132,9 @@ func (c *conversion) propose(
 	cmd := c.command(r, sealed.Segments)
 	write.DescribeFiles(&cmd.Delivery, t, sealed)
 	if c.exchanged {
+		if err := c.refuseExchangedPartitions(); err != nil {
+			return nil, err
+		}
 		cmd.Segments = withoutBounds(cmd.Segments, c.measured.Test)
 	}
 	if err := ld.writer.Recheck(ctx, t, cmd); err != nil {
@@ -218,4 +222,18 @@ func (ld *load) acknowledge(ctx context.Context, d *catalog.Delivery, r *Receipt
 		ld.writer.LogDelivery(r, ld.started)
 	}
 	return r, nil
+}
+
+// refuseExchangedPartitions stops a file whose tests may be patients, if its partitions would name them in the
+// catalog's log. Even a held file's command goes there, and nothing rewrites the log.
+func (c *conversion) refuseExchangedPartitions() error {
+	t := c.target.Table
+	isByTest := func(key schema.Transform) bool { return key.Column == c.measured.Test }
+	if c.ld.req.Force || !slices.ContainsFunc(t.PartitionBy, isByTest) {
+		return nil
+	}
+	test := t.Columns[t.ColumnByID(c.measured.Test)].Name
+	return errs.New(errs.Meaning, "bad-header", "column %q seems to have patients' numbers in place of tests, and "+
+		"table %q is partitioned by it; nothing was loaded", test, t.Name).
+		WithHint("check the headings of the patient and the test; if they are right, send the file with force=1")
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/raft/tables"
 )
 
 func TestExchangedPatientsAndTestsAreHeld(t *testing.T) {
@@ -35,6 +36,30 @@ func TestExchangedPatientsAndTestsAreHeld(t *testing.T) {
 			p.wantRows("results", "", 3*56)
 			p.send(month(2, append(edits, exchange...)...), february+"&source=C", "")
 		})
+	}
+}
+
+func TestExchangedFileNamesNoPartition(t *testing.T) {
+	b := propose(t, month(1))
+	if err := b.Resolve(); err != nil {
+		t.Fatal(err)
+	}
+	p, def := &platform{ingesttest.New(t), t}, b.Definition()
+	def.PartitionBy = []string{"test"}
+	ingesttest.Must(tables.Put(t.Context(), p.Committer(), "results", def))
+	table, _ := p.Log.Snapshot().Table("results")
+	if err := b.Settle(t.Context(), p.Committer(), table); err != nil {
+		t.Fatal(err)
+	}
+	p.send(month(1), january, "")
+
+	exchanged := month(1, "patient;taken;test", "test;taken;patient")
+	if _, err := p.try(exchanged, january+"&source=C"); !strings.Contains(fmt.Sprint(err), "partitioned by it") {
+		t.Fatalf("the file is not refused: %v", err)
+	}
+	r := ingesttest.Must(p.try(exchanged, january+"&source=C&force=1"))
+	if _, isHeld := p.Log.Snapshot().Held(r.DeliveryID); !isHeld {
+		t.Errorf("a forced file is %s", r.State)
 	}
 }
 

@@ -347,6 +347,12 @@ export function sceneOf(given: Data): Scene | string {
   };
 }
 
+/** How many marks share a slot. If colours only sort the slots, as units do hospitals, each mark has a whole slot. */
+export function abreast({ series, panels }: Scene): number {
+  const isShared = panels.some(({ points }) => new Set(points.map(({ at }) => at)).size < points.length);
+  return isShared ? series.length : 1;
+}
+
 /** Reads "7", "4, 5.6", "4-5.6" or "10%". */
 function referenceIn(text = "", { percent }: Measure): number[] {
   const numbers = [...text.matchAll(/((?<![\d%])-?\d*\.?\d+)(%?)/g)].slice(0, 2);

@@ -274,8 +274,14 @@ func (st *statement) collatedChoice(name string, args []expr.Expr) (expr.Expr, e
 		return nil, nil
 	}
 	if name == "nullif" {
-		null := &expr.Literal{Value: schema.NullValue(schema.TypeNull)}
-		return expr.NewSimpleCase(keys[0], keys[1:], []expr.Expr{null}, args[0])
+		given := st.totals.collations.of(args[0])
+		out, err := expr.NewNullIf(args[0], func(value expr.Expr) (expr.Expr, error) {
+			return expr.NewCall("=", st.collated(st.inherit(value, given), args[1])...)
+		})
+		if err != nil {
+			return nil, err
+		}
+		return st.inherit(out, given), nil
 	}
 
 	best, err := expr.NewCall(name, keys...)

@@ -169,11 +169,45 @@ func bindDecode(_ *function, args []Expr) (Expr, error) {
 }
 
 func bindNullIf(_ *function, a []Expr) (Expr, error) {
-	same, err := NewCall("=", a[0], a[1])
+	return NewNullIf(a[0], func(value Expr) (Expr, error) { return NewCall("=", value, a[1]) })
+}
+
+// NewNullIf builds the CASE that is NULL where a comparison of x holds, and otherwise x. If x is itself a NULLIF, its
+// value is compared instead, in one more branch. A chain of NULLIF would otherwise double with each link.
+func NewNullIf(x Expr, compare func(value Expr) (Expr, error)) (Expr, error) {
+	var whens, thens []Expr
+	if inner, ok := x.(*Case); ok && isNullIf(inner) {
+		whens, thens, x = slices.Clip(inner.Whens), slices.Clip(inner.Thens), inner.Else
+	}
+	when, err := compare(x)
 	if err != nil {
 		return nil, err
 	}
-	return NewCase([]Expr{same}, []Expr{&Literal{schema.NullValue(a[0].Type())}}, a[0])
+	return NewCase(append(whens, when), append(thens, &Literal{schema.NullValue(x.Type())}), x)
+}
+
+// isNullIf reports whether c has the form WHEN x = a THEN NULL ... ELSE x. A literal x does not count, because a
+// comparison would convert it by other rules than the CASE.
+func isNullIf(c *Case) bool {
+	if _, isLiteral := c.Else.(*Literal); c.Else == nil || isLiteral {
+		return false
+	}
+	for i, when := range c.Whens {
+		then, isLiteral := c.Thens[i].(*Literal)
+		test, isCall := when.(*Call)
+		if !isLiteral || !then.Value.Null || !isCall || test.Name != "=" || !standsFor(test.Operands[0], c.Else) {
+			return false
+		}
+	}
+	return true
+}
+
+// standsFor reports whether the operand of a comparison is x, or x converted for that comparison.
+func standsFor(operand, x Expr) bool {
+	_, isCast := operand.(*Cast)
+	call, isCall := operand.(*Call)
+	isConverted := isCast || isCall && call.Name == CollationKey
+	return Equal(operand, x) || isConverted && Equal(operand.Args()[0], x)
 }
 
 // bindIntervalOf compares exact numbers as such. A DOUBLE tells them apart only up to 15 digits.

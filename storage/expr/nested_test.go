@@ -89,12 +89,12 @@ func TestOperandsReadTwice(t *testing.T) {
 
 	e = x
 	for range 60 {
-		if e, err = expr.NewCall("nullif", e, y); err != nil {
+		if e, err = expr.NewCall("nullif", must(t, "abs", e), y); err != nil {
 			break
 		}
 	}
 
 	if got := errs.As(err); got == nil || got.Code != "too-deep" {
-		t.Errorf("NULLIF of NULLIF 60 levels deep: %v", err)
+		t.Errorf("NULLIF of ABS of NULLIF, 60 levels deep: %v", err)
 	}
 }

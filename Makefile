@@ -277,8 +277,9 @@ race: ## the race detector on concurrent packages, the MySQL server and clusters
 race-servers:
 	$(FULLTEST) -race -parallel $(OVERLAP) -timeout 20m -run '$(RACECLUSTERS)' ./cmd/assay
 
+# Package node alone takes about half an hour under the detector on two cores.
 race-packages:
-	$(TESTRUN) -- -race -short -vet=off -count=1 $(call LEAVEOUT,race) -timeout 20m $(if $(BRIEF),$(BRIEFRACE:%=./%),$(RACEPKG))
+	$(TESTRUN) -- -race -short -vet=off -count=1 $(call LEAVEOUT,race) -timeout $(if $(BRIEF),20m,60m) $(if $(BRIEF),$(BRIEFRACE:%=./%),$(RACEPKG))
 
 lint: $(GOFUMPT) $(GOLANGCI) $(ACTIONLINT) console-test ## gofumpt, golangci-lint (with vet and staticcheck), actionlint and the console's checks
 	@bad=$$(git ls-files '*.go' | xargs $(GOFUMPT) -l); if [ -n "$$bad" ]; then echo "gofumpt would change:"; echo "$$bad"; exit 1; fi

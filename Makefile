@@ -277,7 +277,7 @@ race: ## the race detector on concurrent packages, the MySQL server and clusters
 race-servers:
 	$(FULLTEST) -race -parallel $(OVERLAP) -timeout 20m -run '$(RACECLUSTERS)' ./cmd/assay
 
-# Package node alone takes about half an hour under the detector on two cores.
+# Package node alone takes over 20 minutes under the detector on two cores.
 race-packages:
 	$(TESTRUN) -- -race -short -vet=off -count=1 $(call LEAVEOUT,race) -timeout $(if $(BRIEF),20m,60m) $(if $(BRIEF),$(BRIEFRACE:%=./%),$(RACEPKG))
 

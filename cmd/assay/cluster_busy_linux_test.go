@@ -60,8 +60,7 @@ func TestLargeClusterAdmitsSmallBesideHeavy(t *testing.T) {
 		var small api.Page[activity.Query]
 		err := f.members[3].get(fmt.Sprint("/v1/activity/queries?state=succeeded&limit=", len(coordinators)), &small)
 		for _, q := range small.Items {
-			// A hedged request can win against a slow node, which then has no part in the query's work.
-			if q.Work.Heavy || len(q.Work.Nodes) <= largeNodes/2 {
+			if q.Work.Heavy || len(q.Work.Nodes) != largeNodes {
 				return fmt.Errorf("%s: %+v", q.Statement, *q.Work)
 			}
 		}
@@ -72,8 +71,7 @@ func TestLargeClusterAdmitsSmallBesideHeavy(t *testing.T) {
 	})
 }
 
-// checkFull returns nil if so many heavy queries wait, and the nodes have more heavy fragments than processors. One
-// node may have room: segments have random IDs, so in one cluster of 350 some node is the home of no cold segment.
+// checkFull returns nil if so many heavy queries wait, and each node has more heavy fragments than processors.
 func (f *largeFleet) checkFull(waiting int) error {
 	var active api.Page[activity.Query]
 	if err := f.members[3].get("/v1/activity/queries?state=active", &active); err != nil {
@@ -87,17 +85,13 @@ func (f *largeFleet) checkFull(waiting int) error {
 
 	var c admin.Cluster
 	err := f.members[3].get("/v1/cluster", &c)
-	var withRoom []string
 	for _, m := range c.Members {
 		if m.Report == nil {
 			return fmt.Errorf("node %s is %s", m.ID, m.State)
 		}
 		if w := m.Workload; w.HeavyFragments <= min(w.Processors, 4) {
-			withRoom = append(withRoom, fmt.Sprintf("%s: %+v", m.ID, w))
+			return fmt.Errorf("node %s is not full: %+v", m.ID, w)
 		}
-	}
-	if len(withRoom) > 1 {
-		return fmt.Errorf("these nodes are not full: %v", withRoom)
 	}
 	return err
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// chainOfNullIf returns a value that is NULL in place of any of 40 markers, which have a number in their format.
+// chainOfNullIf wraps value in 40 calls of NULLIF. Their second arguments are marker with 0 to 39 in place of %d.
 func chainOfNullIf(value, marker string) string {
 	for i := range 40 {
 		value = fmt.Sprintf("NULLIF(%s, "+marker+")", value, i)

@@ -6,7 +6,7 @@ import { continuousAxis, stretches } from "../src/charts/axis";
 import { binsFor, edgeOf, intervalOf, type Spread } from "../src/charts/bins";
 import { dataOf } from "../src/charts/data";
 import { exactLabel } from "../src/charts/labels";
-import { abreast, type Scene, sceneOf } from "../src/charts/scene";
+import { marksPerSlot, type Scene, sceneOf } from "../src/charts/scene";
 import { type ChartSpec, chartSpec, layoutOf, withKind } from "../src/charts/spec";
 import { fileName } from "../src/lib/format";
 import { range } from "../src/lib/lists";
@@ -46,8 +46,8 @@ test("marks stand side by side only if two of them share a slot", () => {
   const boxes = (...rows: string[][]) =>
     sceneFor(result("hospital unit q1# median# q3#", ...rows.map((row) => [...row, 1, 2, 3])), spec);
   const apart = boxes(["a", "mg/dL"], ["b", "mmol/L"], ["c", "mmol/L"]);
-  deepEqual([apart.series.length, abreast(apart)], [2, 1]);
-  equal(abreast(boxes(["a", "mg/dL"], ["a", "mmol/L"], ["c", "mmol/L"])), 2);
+  deepEqual([apart.series.length, marksPerSlot(apart)], [2, 1]);
+  equal(marksPerSlot(boxes(["a", "mg/dL"], ["a", "mmol/L"], ["c", "mmol/L"])), 2);
 });
 
 test("a spec names columns by position, as saved charts do, or by name", () => {

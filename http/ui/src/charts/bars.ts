@@ -9,7 +9,7 @@ import { slotsOf } from "./axis";
 import { channels, colorOf, type Extent, type Marks, ROW_PIXELS, type Size, SMALL_TEXT } from "./frame";
 import { shortLabel } from "./labels";
 import { GREY, INK, MAX_COLORS, PAPER, SOFT_INK } from "./palette";
-import { abreast, type Panel, type Point, type Scene } from "./scene";
+import { marksPerSlot, type Panel, type Point, type Scene } from "./scene";
 import { widest } from "./svg";
 
 const MAX_BAR_PIXELS = 72;
@@ -47,7 +47,7 @@ const countOf = ({ point: { interval } }: Extent) => (interval ? charts.counted(
 const figureOf = (extent: Extent) => `${bareFigureOf(extent)} ${countOf(extent)}`.trim();
 
 export function bars(scene: Scene, { points }: Panel, size: Size): Marks {
-  const count = abreast(scene);
+  const count = marksPerSlot(scene);
   const along = sharing(scene, size, count);
   const extents = points.map((point): Extent => ({ point, along: along(point), values: [0, point.values[0] || 0] }));
   const fill = ({ point }: Extent) => (scene.axis.isTail?.(point.at) ? GREY : colorOf(point, scene));
@@ -77,7 +77,7 @@ export function bars(scene: Scene, { points }: Panel, size: Size): Marks {
 
 /** A dot for each figure, on its confidence interval. In rows, the figures form a column at the right. */
 export function sortedDots(scene: Scene, { points }: Panel, size: Size): Marks {
-  const count = abreast(scene);
+  const count = marksPerSlot(scene);
   const along = sharing(scene, size, count);
   const middle = (point: Point) => (along(point)[0] + along(point)[1]) / 2;
   const stretch = (point: Point, low: number, high: number): Extent => ({
@@ -154,7 +154,7 @@ export function stacks(scene: Scene, { points }: Panel, size: Size): Marks {
 }
 
 export function boxes(scene: Scene, { points }: Panel, size: Size): Marks {
-  const count = abreast(scene);
+  const count = marksPerSlot(scene);
   const along = sharing(scene, size, count);
   const drawn = points.filter(({ values }) => values.every(Number.isFinite));
   const length = drawn[0]?.values.length ?? 0;

@@ -347,8 +347,8 @@ export function sceneOf(given: Data): Scene | string {
   };
 }
 
-/** How many marks share a slot. If colours only sort the slots, as units do hospitals, each mark has a whole slot. */
-export function abreast({ series, panels }: Scene): number {
+/** Each series gets its own part of a slot, unless no slot has two marks, as when each hospital sends one unit. */
+export function marksPerSlot({ series, panels }: Scene): number {
   const isShared = panels.some(({ points }) => new Set(points.map(({ at }) => at)).size < points.length);
   return isShared ? series.length : 1;
 }

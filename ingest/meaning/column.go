@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // Column is a field of a file or a column of a table.
@@ -165,13 +166,14 @@ func (c *column) holdsDates() bool {
 		return c.Type.IsTemporal()
 	}
 	// 20250201 may be the number of a sample, but hardly any numbers all go on with a valid time of day.
-	isCompact := c.words.hasAny(aTime|aSampling|aBirth|aReport|aReception) && c.mostly(compactDateCell) ||
-		c.words.concepts == noConcept && c.share(compactDateCell) == 1 && c.mostly(timedCell)
+	isCompact := c.words.HasAny(word.Time|word.Sampling|word.Birth|word.Report|word.Reception) &&
+		c.mostly(compactDateCell) ||
+		c.words.Concepts == word.Nothing && c.share(compactDateCell) == 1 && c.mostly(timedCell)
 	return isCompact || c.mostly(dateCell) && !c.mostly(clockCell)
 }
 
 func (c *column) holdsClocks() bool {
-	return c.mostly(clockCell) || c.words.hasAny(aTime) && c.mostly(compactClockCell)
+	return c.mostly(clockCell) || c.words.HasAny(word.Time) && c.mostly(compactClockCell)
 }
 
 func (c *column) holdsCodes() bool {

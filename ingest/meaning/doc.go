@@ -1,7 +1,7 @@
 // Package meaning works out what the columns of a laboratory's export hold, from the words of their headings and from
 // their values. The set-up of a table, the proposal of a measure and the hints of a refused load all ask it.
 //
-//	vocabulary.go, heading.go  split a heading into words, and look those up
+//	heading.go                 compares headings by their words, which package word knows
 //	column.go                  describes sampled values
 //	roles.go, guess.go         [Assign] the roles of a result: by words that the values bear out, then by values alone
 //	judge_*.go                 let the cells overrule a heading, one role in each file

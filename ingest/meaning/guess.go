@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 // minRows is the size of a sample from which repeated and unique values mean something.
@@ -40,7 +42,7 @@ func (a *Assignment) guessByValues() {
 // findStatus follows a column of statuses under any heading. Its words are too special to mean anything else.
 func (a *Assignment) findStatus() {
 	held := a.holders[Status]
-	if a.declared[Status] || held != nil && (held.words.hasAny(aCancellation) || held.share(statusCell) > 0) {
+	if a.declared[Status] || held != nil && (held.words.HasAny(word.Cancellation) || held.share(statusCell) > 0) {
 		return
 	}
 	for _, c := range a.free() {
@@ -91,19 +93,19 @@ func (a *Assignment) clockOf(date *column) *column {
 	if date.share(timedCell) > 0 {
 		return nil
 	}
-	event := func(c *column) concepts {
-		if c.words.hasAny(aSampling | aSample) {
-			return aSampling
+	event := func(c *column) word.Concepts {
+		if c.words.HasAny(word.Sampling | word.Sample) {
+			return word.Sampling
 		}
-		return c.words.concepts &^ aTime
+		return c.words.Concepts &^ word.Time
 	}
 	isOnlyDate := !slices.ContainsFunc(a.columns, func(c *column) bool {
 		return c != date && !c.isBlank() && c.suits(Time)
 	})
 	clocks := slices.DeleteFunc(a.free(), func(c *column) bool {
-		isSameEvent := event(c) == event(date) && slices.Equal(c.words.unknown, date.words.unknown)
-		isPlain := len(c.words.unknown) == 0 || len(date.words.unknown) > 0 // unlike "turnaround time"
-		isImplied := isOnlyDate && isPlain && (event(c) == noConcept || event(c)|event(date) == aSampling)
+		isSameEvent := event(c) == event(date) && slices.Equal(c.words.Unknown, date.words.Unknown)
+		isPlain := len(c.words.Unknown) == 0 || len(date.words.Unknown) > 0 // unlike "turnaround time"
+		isImplied := isOnlyDate && isPlain && (event(c) == word.Nothing || event(c)|event(date) == word.Sampling)
 		return !isSameEvent && !isImplied || !c.holdsClocks()
 	})
 	if len(clocks) != 1 {

@@ -3,6 +3,8 @@ package meaning
 import (
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 // A heading only suggests the test. The test is the column that every result has, and that predicts its unit, its range
@@ -87,15 +89,15 @@ func (f testFit) fillsGapsOf(other testFit) bool {
 
 // mayBeTest leaves out the columns that also follow the test, but describe something else.
 func (a *Assignment) mayBeTest(c *column) bool {
-	const ofTests = ofResult | anyNumber | aCode | aName | aLabel | aKind | anOrder | anOriginal
-	words := c.words.concepts
-	if words.hasAll(anObservation | anOriginal) { // OMOP's measurement_source_value
-		words &^= aValue
+	const ofTests = ofResult | anyNumber | word.Code | word.Name | word.Label | word.Kind | word.Order | word.Original
+	words := c.words.Concepts
+	if words.HasAll(word.Observation | word.Original) { // OMOP's measurement_source_value
+		words &^= word.Value
 	}
 	if patient := a.holders[Patient]; patient != nil && c.singlesOut(patient) {
 		return false
 	}
-	return ofTests.hasAll(words) && !c.isBlank() && c.holdsCodes() && c.words.score(Value)*c.share(numberCell) < 0.3 &&
+	return ofTests.HasAll(words) && !c.isBlank() && c.holdsCodes() && c.words.score(Value)*c.share(numberCell) < 0.3 &&
 		!c.holdsRanges() && !c.mostly(unitCell) && c.shareEqual(a.holders[Value]) < 0.5
 }
 
@@ -162,7 +164,8 @@ func (a *Assignment) judgeTestName() {
 		a.holders[TestName] = nil
 	}
 	a.choose(TestName, func(c *column) float64 {
-		if c.words.hasAny(aName|aLabel) && a.mayBeTest(c) && c.suits(TestName) && namesTests(c) && a.describesTests(c) {
+		if c.words.HasAny(word.Name|word.Label) && a.mayBeTest(c) && c.suits(TestName) && namesTests(c) &&
+			a.describesTests(c) {
 			return 1
 		}
 		return 0

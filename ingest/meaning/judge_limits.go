@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 // bounded is a choice of columns for the value and its two limits.
@@ -65,7 +67,7 @@ func (a *Assignment) numbersFor(role Role) []*column {
 	held := a.holders[role]
 	all := slices.DeleteFunc(a.free(), func(c *column) bool {
 		mayBe := role != Value && c.words.score(role) > 0 ||
-			held == nil && (aReference|aFrom|aTo).hasAll(c.words.concepts)
+			held == nil && (word.Reference|word.From|word.To).HasAll(c.words.Concepts)
 		isSerial := c.mostly(longNumberCell) && !c.holdsFractions() && len(c.counts) > c.filled/2
 		variesTooMuch := role != Value && 2*len(c.counts) > c.filled
 		return !mayBe || c.filled < minRows || !c.holdsNumbers() || isSerial || variesTooMuch

@@ -3,6 +3,8 @@ package meaning
 import (
 	"regexp"
 	"slices"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 // fullNameCell matches two or more words without a digit, as in "Jane Doe" and "DOE, JANE".
@@ -17,7 +19,8 @@ func (a *Assignment) judgePatient() {
 	}
 	numbers := slices.DeleteFunc(a.free(), func(c *column) bool {
 		further, groups := names.variants(c)
-		isOfEvent := c.words.hasAny(aSample | anOrder | aVisit | ofResult | aTime | aBirth | anAge)
+		isOfEvent := c.words.HasAny(word.Sample | word.Order | word.Visit | ofResult | word.Time | word.Birth |
+			word.Age)
 		return isOfEvent || c.words.identifies() || !c.holdsIdentifiers() || 10*further > groups ||
 			c.filled < names.filled || 2*len(c.counts) > 3*len(names.counts)
 	})
@@ -37,7 +40,7 @@ func (a *Assignment) judgePatient() {
 
 // asPatient rates the heading of a column that is known to number the patients.
 func (c *column) asPatient() float64 {
-	if c.words.hasAny(aSite) { // a hospital's own number, rather than an insurer's
+	if c.words.HasAny(word.Site) { // a hospital's own number, rather than an insurer's
 		return max(c.words.score(Patient), 0.3)
 	}
 	return c.words.score(Patient)
@@ -51,7 +54,8 @@ func (c *column) holdsIdentifiers() bool {
 func (c *column) numbersPatients(patient *column) bool {
 	const minPatients = 3
 	further, patients := c.variants(patient)
-	isOfThing := c.words.hasAny(aSample | anOrder | aVisit | ofResult | aMethod | aComment | somethingElse)
-	isEvident := patients >= minRows || patients >= minPatients && c.words.hasAny(anID)
+	isOfThing := c.words.HasAny(word.Sample | word.Order | word.Visit | ofResult | word.Method | word.Comment |
+		word.Other)
+	isEvident := patients >= minRows || patients >= minPatients && c.words.HasAny(word.ID)
 	return isEvident && !isOfThing && c.holdsIdentifiers() && 10*further <= patients && 10*len(c.counts) >= 8*patients
 }

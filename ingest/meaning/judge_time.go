@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 var datePart = regexp.MustCompile(`\d+|\pL{3,}`)
@@ -44,7 +46,7 @@ func (a *Assignment) asTime(c *column) float64 {
 			score += 0.3
 		}
 	}
-	if c.words.hasAny(aVisit | somethingElse) {
+	if c.words.HasAny(word.Visit | word.Other) {
 		score -= 0.3
 	}
 	return score
@@ -66,7 +68,7 @@ func (c *column) precedes(other *column) bool {
 	if other.share(timedCell) == 0 {
 		return same >= other.filled
 	}
-	return 2*same > other.filled && 3*len(c.counts) <= 2*len(other.counts) && !c.words.hasAny(anOrder|aVisit)
+	return 2*same > other.filled && 3*len(c.counts) <= 2*len(other.counts) && !c.words.HasAny(word.Order|word.Visit)
 }
 
 // judgeTime chooses among the dates of a file. If no heading tells when the samples were taken, it dates the results by
@@ -91,12 +93,12 @@ func (a *Assignment) judgeTime() {
 	// A heading that speaks of the sample stands, unless its cells are clearly worse. One that only says "time"
 	// competes with the columns that name no other event.
 	if held != nil && a.asTime(held) > scores[dates[0]]-0.5 {
-		if held.words.hasAny(aSampling | aSample) {
+		if held.words.HasAny(word.Sampling | word.Sample) {
 			return
 		}
 		least, scores[held] = a.asTime(held)-0.15, a.asTime(held)
 		dates = slices.DeleteFunc(dates, func(c *column) bool {
-			return c.words.hasAny(aReport | aReception | aResult | anOrder | aVisit | somethingElse)
+			return c.words.HasAny(word.Report | word.Reception | word.Result | word.Order | word.Visit | word.Other)
 		})
 		dates = slices.Insert(dates, 0, held)
 	}
@@ -114,7 +116,7 @@ func (a *Assignment) judgeTime() {
 	case len(likely) > 1:
 		a.basis[Time] = byDefault
 	case best == held:
-	case best.words.hasAny(aVisit|somethingElse) || len(best.counts) == 1 && best.filled >= minRows:
+	case best.words.HasAny(word.Visit|word.Other) || len(best.counts) == 1 && best.filled >= minRows:
 		a.faults[Time] = "it seems to date a stay or the export, and not each result"
 	case best.words.saysNothing() || held != nil:
 		a.basis[Time] = byValues

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // isEmptyResult reports whether a load merges a cell as if it were empty.
@@ -47,7 +48,7 @@ func (a *Assignment) judgeValue() {
 		switch {
 		case more == 0:
 			// The first <0.5 may come after the sample, and a column of numbers has no room for it.
-			if clashes == 0 && isNamed && c.words.hasAny(aLabel) && value.words.hasAny(aNumeral) {
+			if clashes == 0 && isNamed && c.words.HasAny(word.Label) && value.words.HasAny(word.Numeral) {
 				a.valueParts = append(a.valueParts, c)
 			}
 		case clashes > 0:
@@ -119,7 +120,7 @@ func (c *column) holdsRanges() bool {
 			}
 		}
 	}
-	return !c.isTyped() && 2*all > c.filled && (closed > 0 || c.words.hasAny(aReference))
+	return !c.isTyped() && 2*all > c.filled && (closed > 0 || c.words.HasAny(word.Reference))
 }
 
 // encloses reports whether the ranges in a column hold many of the values, as bands of age would not.

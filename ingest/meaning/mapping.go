@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // Line is what a mapping proposes for one field.
@@ -203,7 +204,7 @@ func (m *mapper) ask(field *column) {
 
 	// A part that is left out changes what the rest means.
 	time, value := m.table.holders[Time], m.table.holders[Value]
-	namesTime := field.words.hasAny(aTime) && !field.words.hasAny(aBirth)
+	namesTime := field.words.HasAny(word.Time) && !field.words.HasAny(word.Birth)
 	mayBeClock := field.mostly(clockCell) || namesTime && !field.holdsDates() ||
 		field.words.saysNothing() && field.filled >= minRows && field.share(compactClockCell) == 1
 	if date := m.fieldOf(time); time != nil && time.Type.Kind == schema.Timestamp && mayBeClock {
@@ -254,13 +255,13 @@ func (m *mapper) mayFill(field, to *column) bool {
 	case !field.fitsType(to) || role != NoRole && !field.suits(role):
 		return false
 	case role == Low || role == High:
-		return field.words.saysNothing() || field.words.hasAny(aLow|aHigh|aReference|aFrom|aTo)
+		return field.words.saysNothing() || field.words.HasAny(word.Low|word.High|word.Reference|word.From|word.To)
 	case role == Time || role == Test || role == Value: // without these, a row is no result
-		return !field.words.hasAny(aComment | aSex | anAge | aWard | aSite)
+		return !field.words.HasAny(word.Comment | word.Sex | word.Age | word.Ward | word.Site)
 	case role == Patient || role == ResultID || role == SampleID:
 		hasVariety := role == Patient || 20*len(field.counts) > field.filled
 		return hasVariety && (field.mostly(identifierCell) || role == Patient && field.words.saysNothing())
 	}
 	isUnclear := field.words.saysNothing() || role == NoRole && to.words.saysNothing()
-	return isUnclear || field.words.hasAny(to.words.concepts&^anyNumber)
+	return isUnclear || field.words.HasAny(to.words.Concepts&^anyNumber)
 }

@@ -3,6 +3,8 @@ package meaning
 import (
 	"regexp"
 	"slices"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 var (
@@ -25,16 +27,16 @@ var (
 
 // identifies reports whether a heading is that of a person's name, address, phone number or civil number.
 func (h *heading) identifies() bool {
-	const things = ofResult | aSite | aWard | aSample | aUnit | aMethod | aKind
-	isPerson := h.hasAny(aPerson) && (aPerson | aPatient | anOrder).hasAll(h.concepts) // "next of kin"
-	isNamePart := (aNamePart | aPatient).hasAll(h.concepts) && h.hasAny(aNamePart) && len(h.unknown) == 0
+	const things = ofResult | word.Site | word.Ward | word.Sample | word.Unit | word.Method | word.Kind
+	isPerson := h.HasAny(word.Person) && (word.Person | word.Patient | word.Order).HasAll(h.Concepts) // "next of kin"
+	isNamePart := (word.NamePart | word.Patient).HasAll(h.Concepts) && h.HasAny(word.NamePart) && len(h.Unknown) == 0
 	switch {
-	case h.hasAny(aPersonName | anAddress | aContact | aCivilNumber), isNamePart, isPerson:
+	case h.HasAny(word.PersonName | word.Address | word.Contact | word.CivilNumber), isNamePart, isPerson:
 		return true
-	case h.hasAny(things):
+	case h.HasAny(things):
 		return false
 	}
-	return h.hasAny(aTown) || h.hasAny(aName) && h.hasAny(aPatient|aPerson|aNamePart|aBirth)
+	return h.HasAny(word.Town) || h.HasAny(word.Name) && h.HasAny(word.Patient|word.Person|word.NamePart|word.Birth)
 }
 
 // Identifies says why the column at an index could identify a patient, or returns "". Beside such a column, a pseudonym
@@ -66,7 +68,7 @@ func (a *Assignment) Identifies(index int, isText bool) string {
 
 // isPatientsName judges a column that is called just "name" by whether it goes with the tests or with the patients.
 func (a *Assignment) isPatientsName(c *column) bool {
-	isBare := c.words.concepts == aName && len(c.words.unknown) == 0
+	isBare := c.words.Concepts == word.Name && len(c.words.Unknown) == 0
 	return isBare && !c.holdsNumbers() && !a.describesTests(c)
 }
 
@@ -85,12 +87,14 @@ func (a *Assignment) describesTests(c *column) bool {
 }
 
 func (c *column) holdsContacts() bool {
-	isOtherNumber := c.words.hasAny(aSample | anOrder | aVisit | aCode | aReference | ofResult) // such as 200-1100
+	isOtherNumber := c.words.HasAny(word.Sample | word.Order | word.Visit | word.Code | word.Reference |
+		ofResult) // such as 200-1100
 	return c.share(mailCell) > 0.1 || c.share(streetCell) > 0.3 || !isOtherNumber && c.share(phoneCell) > 0.5
 }
 
 func (c *column) holdsNames() bool {
-	if c.words.hasAny(ofResult | aSite | aWard | aSample | aMethod | aKind | aTime | somethingElse) {
+	if c.words.HasAny(ofResult | word.Site | word.Ward | word.Sample | word.Method | word.Kind | word.Time |
+		word.Other) {
 		return false // "St Mary", "Blood, Venous"
 	}
 	return c.share(nameCell) > 0.5 || len(c.counts) > 2 && c.share(givenNameCell) > 0.15
@@ -103,7 +107,7 @@ func (c *column) singlesOut(patient *column) bool {
 	further, patients := c.variants(patient)
 	repeats := c.filled - patients
 	isConstant := repeats >= minValues && 10*further <= min(patients, repeats)
-	isCategory := c.words.hasAny(aSex | anAge | aWard | aSite | aFlag | aKind)
+	isCategory := c.words.HasAny(word.Sex | word.Age | word.Ward | word.Site | word.Flag | word.Kind)
 	if isCategory && patients < 2*minRows { // a few patients may all differ by chance
 		return false
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // Role is what a column contributes to a result.
@@ -33,7 +34,7 @@ const (
 
 // phrase is one way to name a role: with all concepts of needs, and with no others than those of allows.
 type phrase struct {
-	needs, allows concepts
+	needs, allows word.Concepts
 	score         float64
 }
 
@@ -41,73 +42,83 @@ type phrase struct {
 const sureScore = 0.5
 
 const (
-	ofResult  = aResult | anObservation | aTest
-	anyNumber = anID | aNumeral
-	ofLimit   = aReference | aValue | ofResult | anyNumber | anOriginal
+	ofResult  = word.Result | word.Observation | word.Test
+	anyNumber = word.ID | word.Numeral
+	ofLimit   = word.Reference | word.Value | ofResult | anyNumber | word.Original
 )
 
 var phrases = [roleCount][]phrase{
 	Patient: {
-		{aPatient | anID, aNumeral | aCode | aSite | anOriginal, 1},
-		{aPatient | aCode, noConcept, 0.9},
-		{aPatient, aReference, 0.7},
+		{word.Patient | word.ID, word.Numeral | word.Code | word.Site | word.Original, 1},
+		{word.Patient | word.Code, word.Nothing, 0.9},
+		{word.Patient, word.Reference, 0.7},
 	},
-	ResultID: {{aResult | anID, aNumeral | ofResult, 1}, {anObservation | anID, aNumeral, 1}},
-	SampleID: {{aSample | anID, aNumeral, 1}},
-	Low:      {{aLow | aReference, ofLimit, 1}, {aLow, ofLimit, 0.8}, {aFrom | aReference, ofLimit, 0.9}},
-	High:     {{aHigh | aReference, ofLimit, 1}, {aHigh, ofLimit, 0.8}, {aTo | aReference, ofLimit, 0.9}},
-	Range:    {{aReference, ofLimit | aLabel, 0.8}},
+	ResultID: {{word.Result | word.ID, word.Numeral | ofResult, 1}, {word.Observation | word.ID, word.Numeral, 1}},
+	SampleID: {{word.Sample | word.ID, word.Numeral, 1}},
+	Low: {
+		{word.Low | word.Reference, ofLimit, 1},
+		{word.Low, ofLimit, 0.8},
+		{word.From | word.Reference, ofLimit, 0.9},
+	},
+	High: {
+		{word.High | word.Reference, ofLimit, 1},
+		{word.High, ofLimit, 0.8},
+		{word.To | word.Reference, ofLimit, 0.9},
+	},
+	Range: {{word.Reference, ofLimit | word.Label, 0.8}},
 	Time: {
-		{aSampling | aTime, aSample | ofResult | aFrom, 1},
-		{aSampling, aSample | ofResult | aFrom, 1},
-		{aSample | aTime, noConcept, 0.9},
-		{aTime, anObservation | aTest, 0.7},
+		{word.Sampling | word.Time, word.Sample | ofResult | word.From, 1},
+		{word.Sampling, word.Sample | ofResult | word.From, 1},
+		{word.Sample | word.Time, word.Nothing, 0.9},
+		{word.Time, word.Observation | word.Test, 0.7},
 	},
-	Sign: {{aSign, aValue | ofResult | aCode, 1}, {aSign | aCode | anID, noConcept, 1}},
+	Sign: {{word.Sign, word.Value | ofResult | word.Code, 1}, {word.Sign | word.Code | word.ID, word.Nothing, 1}},
 	Value: {
 		// The result as it was reported comes before its numeric copy, which lacks signs and words.
-		{aValue, ofResult | aReport | aSampling, 1},
-		{aResult, ofResult | aReport, 0.92},
-		{aValue | aNumeral, anID | ofResult, 0.85},
-		{aResult | aNumeral, anID | ofResult, 0.85},
-		{aValue, ofResult | anOriginal | aLabel, 0.75},
-		{aResult, ofResult | anOriginal | aLabel, 0.7},
-		{anObservation, noConcept, 0.6},
+		{word.Value, ofResult | word.Report | word.Sampling, 1},
+		{word.Result, ofResult | word.Report, 0.92},
+		{word.Value | word.Numeral, word.ID | ofResult, 0.85},
+		{word.Result | word.Numeral, word.ID | ofResult, 0.85},
+		{word.Value, ofResult | word.Original | word.Label, 0.75},
+		{word.Result, ofResult | word.Original | word.Label, 0.7},
+		{word.Observation, word.Nothing, 0.6},
 	},
-	Unit: {{aUnit, aValue | ofResult | aCode | anID | anOriginal | aName | aLabel | aReference, 1}},
+	Unit: {{word.Unit, word.Value | ofResult | word.Code | word.ID | word.Original | word.Name | word.Label |
+		word.Reference, 1}},
 	Test: {
-		{aTest | aCode, anyNumber | anObservation | anOriginal, 1},
-		{aTest, anyNumber | anObservation, 0.9},
-		{anObservation | aCode, anID | anOriginal, 0.9},
-		{aCode, noConcept, 0.7},
-		{aTest, aName | aLabel | aKind | anOrder | aCode, 0.65},
-		{anObservation, aName | aLabel | aKind, 0.55},
+		{word.Test | word.Code, anyNumber | word.Observation | word.Original, 1},
+		{word.Test, anyNumber | word.Observation, 0.9},
+		{word.Observation | word.Code, word.ID | word.Original, 0.9},
+		{word.Code, word.Nothing, 0.7},
+		{word.Test, word.Name | word.Label | word.Kind | word.Order | word.Code, 0.65},
+		{word.Observation, word.Name | word.Label | word.Kind, 0.55},
 	},
 	TestName: { // a bare "name" may be the patient's, and must never become the label of a test
-		{aTest | aName, aCode, 1},
-		{aTest | aLabel, aCode, 1},
-		{aCode | aName, noConcept, 0.8},
-		{aLabel, aCode | anObservation, 0.7},
-		{aTest, noConcept, 0.6},
+		{word.Test | word.Name, word.Code, 1},
+		{word.Test | word.Label, word.Code, 1},
+		{word.Code | word.Name, word.Nothing, 0.8},
+		{word.Label, word.Code | word.Observation, 0.7},
+		{word.Test, word.Nothing, 0.6},
 	},
 	Status: {
-		{aStatus | aResult, ofResult | aCode | aFlag | aName | aLabel, 1},
-		{aStatus, ofResult | aCode | aValue | aReport | anOrder | aSample | aName | aLabel, 0.9},
-		{aCancellation, ofResult | aFlag | aStatus, 0.7},
+		{word.Status | word.Result, ofResult | word.Code | word.Flag | word.Name | word.Label, 1},
+		{word.Status, ofResult | word.Code | word.Value | word.Report | word.Order | word.Sample | word.Name |
+			word.Label, 0.9},
+		{word.Cancellation, ofResult | word.Flag | word.Status, 0.7},
 	},
 }
 
 // score rates how well a heading names a role. It is 0 if a word speaks against the role.
 func (h *heading) score(role Role) (best float64) {
 	for _, p := range phrases[role] {
-		if h.hasAll(p.needs) && (p.needs | p.allows).hasAll(h.concepts) {
-			best = max(best, p.score-0.03*float64(bits.OnesCount64(uint64(h.concepts&^p.needs))))
+		if h.HasAll(p.needs) && (p.needs | p.allows).HasAll(h.Concepts) {
+			best = max(best, p.score-0.03*float64(bits.OnesCount64(uint64(h.Concepts&^p.needs))))
 		}
 	}
 	switch {
-	case len(h.unknown) == 0:
+	case len(h.Unknown) == 0:
 		return best
-	case role == Patient && !h.hasAny(anID), role == TestName: // patient_race is no patient
+	case role == Patient && !h.HasAny(word.ID), role == TestName: // patient_race is no patient
 		return 0
 	}
 	return best * 0.45
@@ -138,17 +149,17 @@ func (c *column) suits(role Role) bool {
 	case Value: // most results may be words
 		return c.holdsNumbers() || !c.isTyped() && c.share(numberCell) > 0
 	case Time:
-		return c.holdsDates() && !c.words.hasAny(aBirth) && !measure.IsPersonalDate(c.Heading)
+		return c.holdsDates() && !c.words.HasAny(word.Birth) && !measure.IsPersonalDate(c.Heading)
 	case Sign:
 		return c.holdsSigns(0.7) || c.filled == 0 && c.holdsCodes()
 	case Unit:
-		return c.holdsCodes() && (!c.holdsNumbers() || c.words.hasAny(anID|aCode))
+		return c.holdsCodes() && (!c.holdsNumbers() || c.words.HasAny(word.ID|word.Code))
 	case TestName:
 		return c.holdsCodes() && !c.holdsNumbers()
 	case Status: // "state" may be a part of an address
-		return !c.holdsFractions() && (c.words.letters != "state" || c.filled == 0 || c.mostly(statusCell))
+		return !c.holdsFractions() && (c.words.Letters != "state" || c.filled == 0 || c.mostly(statusCell))
 	case ResultID: // "result_num" may be the value
-		isQuantity := c.words.hasAny(aNumeral) && c.holdsNumbers() && !c.mostly(longNumberCell)
+		isQuantity := c.words.HasAny(word.Numeral) && c.holdsNumbers() && !c.mostly(longNumberCell)
 		return c.holdsCodes() && (!isQuantity || len(c.counts) == c.filled)
 	}
 	return c.holdsCodes()
@@ -234,13 +245,16 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 // the other one's unit.
 func (a *Assignment) matchValueToUnit() {
 	value, unit := a.holders[Value], a.holders[Unit]
-	hasOtherUnit := slices.ContainsFunc(a.free(), func(c *column) bool { return c.words.hasAny(aUnit) && c.filled > 0 })
+	hasOtherUnit := slices.ContainsFunc(a.free(), func(c *column) bool {
+		return c.words.HasAny(word.Unit) &&
+			c.filled > 0
+	})
 	if value == nil || unit == nil || !hasOtherUnit {
 		return
 	}
 	goTogether := func(value, unit *column) bool {
-		return value.words.hasAny(anOriginal) == unit.words.hasAny(anOriginal) &&
-			slices.Equal(value.words.unknown, unit.words.unknown)
+		return value.words.HasAny(word.Original) == unit.words.HasAny(word.Original) &&
+			slices.Equal(value.words.Unknown, unit.words.Unknown)
 	}
 	for _, other := range a.free() {
 		isConverted := other.words.score(Value) > 0 && other.shareAbove(value)+value.shareAbove(other) > 0.05

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 var (
@@ -20,15 +22,15 @@ var hl7Cancellations = []string{"D", "W", "X"}
 
 // Cancelling returns those values of a status column that withdraw a result.
 func Cancelling(heading string, values []string) (cancelling []string) {
-	isYesOrNo := parseHeading(heading).hasAny(aCancellation)
+	isYesOrNo := parseHeading(heading).HasAny(word.Cancellation)
 	isHL7 := slices.Contains(values, "F") // elsewhere D may mean "done"
 	for _, value := range values {
-		word := fold(value)
-		if word == "voided" && parseHeading(heading).hasAny(aSample) { // urine that was not taken by catheter
+		folded := word.Fold(value)
+		if folded == "voided" && parseHeading(heading).HasAny(word.Sample) { // urine that was not taken by catheter
 			continue
 		}
-		isCoded := isHL7 && slices.Contains(hl7Cancellations, value) || isYesOrNo && yesWord.MatchString(word)
-		if isCoded || cancellingWord.MatchString(word) {
+		isCoded := isHL7 && slices.Contains(hl7Cancellations, value) || isYesOrNo && yesWord.MatchString(folded)
+		if isCoded || cancellingWord.MatchString(folded) {
 			cancelling = append(cancelling, value)
 		}
 	}
@@ -43,7 +45,7 @@ func (a *Assignment) Withdrawing() []string {
 		return nil
 	}
 	usual := []string{"cancelled", "canceled", "entered-in-error", "deleted", "withdrawn", "storniert"}
-	if c.words.hasAny(aCancellation) {
+	if c.words.HasAny(word.Cancellation) {
 		usual = []string{"1", "true", "yes", "y"}
 	} else if c.counts["F"] > 0 {
 		usual = append(usual, hl7Cancellations...)

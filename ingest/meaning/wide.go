@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/storage/word"
 )
 
 // TestColumn is one of a file that has a column for each test. Its members are indexes of columns.
@@ -40,9 +42,9 @@ func (a *Assignment) Wideness() Wideness {
 		return NotWide
 	}
 
-	isOfSamples := a.holders[SampleID] != nil || time != nil && time.words.hasAny(aSampling|aSample)
+	isOfSamples := a.holders[SampleID] != nil || time != nil && time.words.HasAny(word.Sampling|word.Sample)
 	hasUnits := slices.ContainsFunc(a.columns, func(c *column) bool {
-		return IsUnit(bracketedText(c.Heading)) || c.words.hasAny(aUnit) && c.mostly(unitCell)
+		return IsUnit(bracketedText(c.Heading)) || c.words.HasAny(word.Unit) && c.mostly(unitCell)
 	})
 	switch {
 	case isOfSamples || hasUnits:
@@ -55,7 +57,7 @@ func (a *Assignment) Wideness() Wideness {
 
 // bracketedText returns the unit in "K (mmol/L)". A load has replaced its slash.
 func bracketedText(heading string) string {
-	return strings.ReplaceAll(strings.Trim(bracketed.FindString(heading), "()[]"), "_", "/")
+	return strings.ReplaceAll(strings.Trim(word.Bracketed(heading), "()[]"), "_", "/")
 }
 
 // holdsMeasurements tells results from the numbers that belong to a patient, such as an insurer's.
@@ -63,7 +65,7 @@ func (a *Assignment) holdsMeasurements(c *column) bool {
 	if !c.holdsNumbers() || c.holdsDates() {
 		return false
 	}
-	if c.holdsFractions() || c.words.bracket != "" || a.holders[Patient] == nil {
+	if c.holdsFractions() || c.words.Bracket != "" || a.holders[Patient] == nil {
 		return true
 	}
 	further, patients := c.variants(a.holders[Patient])
@@ -78,7 +80,7 @@ func (a *Assignment) TestColumns() (tests []TestColumn) {
 	for i, c := range a.columns {
 		isUnused := c.isBlank() && c.words.saysNothing() // nobody has had that test this month
 		if a.namesATest(c) && (a.holdsMeasurements(c) || isUnused || c.mostly(findingCell)) {
-			isGuess := !c.isBlank() && !c.holdsFractions() && c.words.bracket == ""
+			isGuess := !c.isBlank() && !c.holdsFractions() && c.words.Bracket == ""
 			tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: isGuess})
 		}
 	}
@@ -98,17 +100,17 @@ func (a *Assignment) TestColumns() (tests []TestColumn) {
 
 // namesATest reports whether a heading may be that of an analyte, such as "Platelet count (G/L)" or "K result".
 func (a *Assignment) namesATest(c *column) bool {
-	const ofAnalytes = ofResult | aValue | aName | aNumeral | aNamePart | somethingElse
+	const ofAnalytes = ofResult | word.Value | word.Name | word.Numeral | word.NamePart | word.Other
 	isOther := slices.Contains([]Role{Patient, ResultID, SampleID, Time, Clock, Status}, a.roleOf(c))
-	hasOwnWord := len(c.words.unknown) > 0 || c.words.concepts == aName // WHONET's VAN_NM
-	words := c.words.concepts
+	hasOwnWord := len(c.words.Unknown) > 0 || c.words.Concepts == word.Name // WHONET's VAN_NM
+	words := c.words.Concepts
 
 	// "Prothrombin time" and "Low density lipoprotein" are tests, while "K low" belongs to the column "K".
-	isOfAnother := func(other *column) bool { return other != c && slices.Equal(other.words.unknown, c.words.unknown) }
-	if words.hasAny(aTime|aLow|aHigh) && c.holdsNumbers() && !slices.ContainsFunc(a.columns, isOfAnother) {
-		words &^= aTime | aLow | aHigh
+	isOfAnother := func(other *column) bool { return other != c && slices.Equal(other.words.Unknown, c.words.Unknown) }
+	if words.HasAny(word.Time|word.Low|word.High) && c.holdsNumbers() && !slices.ContainsFunc(a.columns, isOfAnother) {
+		words &^= word.Time | word.Low | word.High
 	}
-	return !isOther && !c.isTyped() && hasOwnWord && ofAnalytes.hasAll(words)
+	return !isOther && !c.isTyped() && hasOwnWord && ofAnalytes.HasAll(words)
 }
 
 // isLong reports whether the file's test and value account for its numbers.
@@ -126,10 +128,10 @@ func (a *Assignment) isLong(numeric []*column) bool {
 
 // placeBeside gives a column to the test that its heading names, or else to the one on its left.
 func (a *Assignment) placeBeside(tests []TestColumn, role Role, index int) {
-	words, at := a.columns[index].words.unknown, -1
+	words, at := a.columns[index].words.Unknown, -1
 	for i, test := range tests {
-		isNamed := len(words) > 0 && slices.Equal(words, a.columns[test.Index].words.unknown)
-		isUnnamed := !slices.ContainsFunc(words, func(word string) bool { return !shortNumberCell.MatchString(word) })
+		isNamed := len(words) > 0 && slices.Equal(words, a.columns[test.Index].words.Unknown)
+		isUnnamed := !slices.ContainsFunc(words, func(w string) bool { return !shortNumberCell.MatchString(w) })
 		if isNamed || isUnnamed && test.Index < index { // a repeated heading has got a number
 			at = i
 		}

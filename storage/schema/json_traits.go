@@ -23,6 +23,7 @@ func (t *Table) validateJSONTraits() error {
 		check(t.Hospitals, new([]string), "hospitals"),
 		check(t.Results, new([]ResultColumns), "columns of results"),
 		check(t.Subject.Hashes, new([]string), "pseudonym labels"),
+		check(t.Cleared, new([]string), "cleared columns"),
 		check(t.Held.Options, new(AttachOptions), "attach options"),
 	)
 }

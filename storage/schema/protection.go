@@ -50,6 +50,12 @@ func (t *Table) LostZeros() bool {
 	return at >= 0 && (t.Columns[at].Type.IsExact() || t.WasNumeric || t.FirstIDs()[t.Subject.Column] != 0)
 }
 
+// LacksProtection reports whether the table's subject has identifiers in clear, and readers would get them.
+func (t *Table) LacksProtection() bool {
+	isComputed := t.Summary || t.Release || t.IsView()
+	return t.HasSubject() && !t.Protected && !isComputed && !t.OnlyCarries() && !t.Subject.IsPseudonymous()
+}
+
 // IsClosed reports whether grants on the table's whole database let only its hospitals and managers read it.
 func (t *Table) IsClosed() bool { return t.Protected || t.OptOutList }
 

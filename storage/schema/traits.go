@@ -27,6 +27,25 @@ type Traits struct {
 	// Study is the access.StudyRef of a view or release with its owner's rights. It needs format level 5, and is empty
 	// in a study's database.
 	Study string `json:"study,omitempty"`
+
+	// Cleared lists, as JSON and in lower case, the columns that seem to name patients, and of which somebody has said
+	// that they do not. It needs format level 7.
+	Cleared string `json:"cleared,omitempty"`
+}
+
+// ClearedColumns returns Cleared.
+func (t *Traits) ClearedColumns() (names []string) {
+	decodeTrait(t.Cleared, &names)
+	return names
+}
+
+// ClearColumns extends Cleared.
+func (t *Traits) ClearColumns(names ...string) {
+	all := t.ClearedColumns()
+	for _, name := range names {
+		all = append(all, strings.ToLower(name))
+	}
+	t.Cleared = encodeList(all)
 }
 
 // DefaultDatabase is the name of the database whose tables have no Traits.Database.

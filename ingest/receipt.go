@@ -60,6 +60,11 @@ func (c *conversion) receipt() *Receipt {
 	c.warnOfMissingResults(r)
 	c.warnOfOtherUnits(r)
 	c.sortRemarks(r)
+	if c.target.Version == 0 {
+		if readers := c.ld.sender.describeReaders(c.target.Table); readers != "" {
+			r.Notes = append(r.Notes, readers)
+		}
+	}
 	return r
 }
 

@@ -64,8 +64,8 @@ func (ld *load) inferredTarget(
 // warnOfDot speaks up if the sender of a new table may think that it goes into a database.
 func warnOfDot(t *infer.Target) {
 	if database, _, dotted := strings.Cut(t.Table.Name, "."); dotted && t.Table.Database == "" {
-		t.Warnings = append(t.Warnings, fmt.Sprintf("%q does not name a database here: the new table %q is in assay, "+
-			"which all analysts read; if that is wrong, drop it and run CREATE DATABASE first", database, t.Table.Name))
+		t.Warnings = append(t.Warnings, fmt.Sprintf("%q does not name a database here: the new table %q is in assay; "+
+			"if that is wrong, drop it and run CREATE DATABASE first", database, t.Table.Name))
 	}
 }
 

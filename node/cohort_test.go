@@ -193,7 +193,8 @@ func modelCohort(all []happening, of cohort.Cohort) (people []string, remaining 
 func TestCohortsEqualTheModel(t *testing.T) {
 	s, r := openQuietSite(t, nil).withUsers(), rand.New(rand.NewPCG(75, 1))
 	all := s.withHistories(r)
-	s.sql("GRANT SELECT ON labs TO ana", "GRANT SELECT ON diagnoses TO ana")
+	s.sql("GRANT SELECT ON labs TO ana", "GRANT SELECT (born) ON labs TO ana", "GRANT SELECT ON diagnoses TO ana",
+		"GRANT SELECT (day, icd) ON diagnoses TO ana")
 
 	for i := range testtier.Size(t, 9, max(80, testtier.Scaled(300))) {
 		var c cohort.Cohort
@@ -256,7 +257,8 @@ func TestStudyOfAlternativesInTwoTables(t *testing.T) {
 func TestBadConditionsOfCohorts(t *testing.T) {
 	s := openQuietSite(t, nil).withUsers()
 	s.withHistories(rand.New(rand.NewPCG(1, 1)))
-	s.sql("GRANT SELECT ON labs TO ana", "CREATE MASK ON labs (born) TO ana USING NULL")
+	s.sql("GRANT SELECT ON labs TO ana", "GRANT SELECT (born) ON labs TO ana",
+		"CREATE MASK ON labs (born) TO ana USING NULL")
 	for condition, code := range map[string]string{
 		`"column":"test","op":"filled","or":[{"column":"patient","op":"is","value":"P1"}]`:      "bad-cohort",
 		`"column":"value","op":"min","value":"3"`:                                               "bad-cohort", // in which unit?

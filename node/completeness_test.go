@@ -35,7 +35,7 @@ func (s site) deliverMonth(source, month string, rows int) *ingest.Receipt {
 
 // withGaps adds a table of which H2 has not delivered February, and H3 neither February nor March.
 func (s site) withGaps() site {
-	s.sql("CREATE TABLE results (site TEXT, taken DATE, taken_at TIMESTAMP, born DATE, value INT)")
+	s.sql("CREATE TABLE results (site TEXT, taken DATE, taken_at TIMESTAMP, born DATE, value INT) SUBJECT NONE")
 	for _, slot := range []string{"H1 01", "H1 02", "H1 03", "H2 01", "H2 03", "H3 01"} {
 		s.deliverMonth(slot[:2], "2025-"+slot[3:], 1)
 	}

@@ -284,7 +284,8 @@ func (s site) withReported(rows []reportedResult) site {
 	}
 	s.standardize(usualColumns).withUsers()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient)", "ALTER TABLE labs SET PROTECTED", "CREATE USER dana",
-		"GRANT SELECT ON labs TO ana", "INSERT INTO opt_outs VALUES (NULL, 'OUT')",
+		"GRANT SELECT ON labs TO ana", "GRANT SELECT (id) ON labs TO ana",
+		"INSERT INTO opt_outs VALUES (NULL, 'OUT')",
 		"ALTER ROLE steward WITH STRICT_WARNINGS ON", "ALTER ROLE analyst WITH STRICT_WARNINGS ON")
 	s.putDocument("labs", "dictionary", `{"open":true}`)
 	s.as("dana").apply(study.Spec{

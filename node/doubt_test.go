@@ -97,7 +97,7 @@ func TestPickedResultKeepsItsUnit(t *testing.T) {
 func TestReaderUnderAListHearsOfGaps(t *testing.T) {
 	s := openQuietSite(t, nil).withGaps().withUsers()
 	s.sql("ALTER TABLE results ADD COLUMN person TEXT", "CREATE REFERENCE TABLE people AS SELECT 'P1' AS person",
-		"CREATE USER cy DEFAULT ROLE analyst",
+		"ALTER TABLE results SET SUBJECT NONE", "CREATE USER cy DEFAULT ROLE analyst",
 		"CREATE ROW POLICY optout ON results TO ana USING (person NOT IN (SELECT person FROM people))",
 		"CREATE ROW POLICY cohort ON results TO cy USING (person IN (SELECT person FROM people))")
 	s.as("ana").expectGaps(countResults, unnamedGaps)

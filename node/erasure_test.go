@@ -209,7 +209,7 @@ func TestErasureFollowsCopies(t *testing.T) {
 	s := openSite(t, nil).withLabs().withUsers()
 	s.deliver("labs", "H1", "2025-03", labColumns+"\"P1  \",K,100\n")
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE", "CREATE DATABASE study", "GRANT ALL ON study.* TO ana",
-		"CREATE MASK m ON labs (patient) TO ana USING HASH('a')",
+		"CREATE MASK m ON labs (patient) TO ana USING HASH('a')", "GRANT SELECT ON labs TO ana",
 		"CREATE MATERIALIZED VIEW total AS SELECT SUM(value) AS v FROM labs",
 		"CREATE MATERIALIZED VIEW doubled AS SELECT 2 * v AS v FROM total",
 		"CREATE TABLE sourceless AS SELECT patient FROM labs",

@@ -27,10 +27,11 @@ func TestTestsAreFoundFromTheirRuns(t *testing.T) {
 	const tests, rowsPerTest, units = 1500, 24, 400
 	s, read := openWatchedSite(t, "a")
 	s = s.withUsers()
-	s.sql("CREATE TABLE labs (patient TEXT, test TEXT, label TEXT, unit TEXT, value INT) ORDER BY (test) "+
-		"SUBJECT (patient) PER SOURCE PROTECTED", "GRANT SELECT ON labs TO ana")
+	s.sql("CREATE TABLE labs (patient TEXT, test TEXT, label TEXT, unit TEXT, value INT) ORDER BY (test) " +
+		"SUBJECT (patient) PER SOURCE PROTECTED")
 	columns := measure.Columns{Test: "test", Name: "label", Unit: "unit", Value: "value"}
 	s.standardize(columns)
+	s.sql("GRANT SELECT ON labs TO ana")
 	s.deliver("labs_mapping", "", "", mappingColumns+",T1,u1,,,glucose,mmol/L,0.05,\n")
 
 	const header = "patient,test,label,unit,value\n"

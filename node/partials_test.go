@@ -38,7 +38,7 @@ func newBusyLabs(s site, seed uint64) busyLabs {
 	l := busyLabs{s.withUsers(), rand.New(rand.NewPCG(seed, 1))}
 	l.sql("CREATE TABLE labs (id TEXT, patient TEXT, test TEXT, taken TIMESTAMP, value DECIMAL(18,4), "+
 		"value__comparator TEXT, unit TEXT, high DECIMAL(18,4), PRIMARY KEY (id)) ORDER BY (test, taken) "+
-		"SUBJECT (patient) PER SOURCE PROTECTED", "GRANT SELECT ON labs TO ana")
+		"SUBJECT (patient) PER SOURCE PROTECTED", "GRANT SELECT ON labs TO ana", "GRANT SELECT (id) ON labs TO ana")
 	l.standardize(l.columns())
 	l.deliver("labs_mapping", "", "",
 		mappingColumns+",GLU,mg/dL,,,glucose,mmol/L,0.05,\n,GLU,mmol/L,,,glucose,mmol/L,,\n")

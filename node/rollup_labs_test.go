@@ -52,7 +52,8 @@ func newCountedLabs(s site, seed uint64, shape labsShape) *countedLabs {
 		"value %s, value__comparator TEXT, value__text TEXT, unit TEXT, low DECIMAL(9,1), high DECIMAL(9,1), "+
 		"PRIMARY KEY (id)) %s SUBJECT (patient)%s PROTECTED", shape.patientType, shape.valueType, shape.layout, numbering))
 	l.sql("CREATE USER both ATTRIBUTE source = 'H1'", "GRANT hospital TO both", "GRANT analyst TO both",
-		"CREATE USER few", "GRANT analyst TO few", "GRANT SELECT ON labs TO ana, both, few")
+		"CREATE USER few", "GRANT analyst TO few", "GRANT SELECT ON labs TO ana, both, few",
+		"GRANT SELECT (id) ON labs TO ana, both, few")
 	l.standardize(countedColumns)
 	l.deliver("labs_mapping", "", "",
 		mappingColumns+",GLU,mg/dL,,,glucose,mmol/L,0.0555,\n,GLU,mmol/L,,,glucose,mmol/L,,\n")

@@ -202,6 +202,10 @@ func (s site) withLabs() site {
 func (s site) withUsers() site {
 	s.sql("CREATE USER adam", "GRANT administrator TO adam", "CREATE USER stella", "GRANT steward TO stella",
 		"CREATE USER sam", "GRANT steward TO sam", "CREATE USER ana", "GRANT analyst TO ana",
-		"CREATE USER h1 ATTRIBUTE source = 'H1'", "GRANT hospital TO h1")
+		"CREATE USER h1 ATTRIBUTE source = 'H1'", "GRANT hospital TO h1",
+		"GRANT SELECT ON *.* TO analyst", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital")
+	if t, ok := s.node.Catalog().Snapshot().Table("labs"); ok && !t.HasSubject() {
+		s.sql("ALTER TABLE labs SET SUBJECT NONE")
+	}
 	return s
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errcode"
@@ -46,6 +47,7 @@ func (n *Node) migrations() []migration {
 		{"embargoes", func(ctx context.Context) error { return settings.MigrateEmbargoes(ctx, n.catalog) }},
 		{"traits", func(ctx context.Context) error { return tables.MigrateTraits(ctx, n.catalog) }},
 		{"studies", study.Studies{Access: store}.Reconcile},
+		{"rights", func(ctx context.Context) error { return protection.Upgrade(ctx, store) }},
 		{"inboxes", func(ctx context.Context) error { return inbox.Migrate(ctx, inboxes) }},
 	}
 }

@@ -24,7 +24,7 @@ var wishKeys = map[string]string{"key": ", PRIMARY KEY (id)", "none": "", "key w
 // withWishes adds a protected table that ana reads. Each value occurs once.
 func (s site) withWishes(key string) site {
 	s.withUsers().sql("CREATE TABLE labs (id TEXT, patient TEXT, value INT"+key+") SUBJECT (patient) PER SOURCE PROTECTED",
-		"GRANT SELECT ON labs TO ana")
+		"GRANT SELECT ON labs TO ana", "GRANT SELECT (id) ON labs TO ana")
 	s.deliver("labs", "H1", "2025-01", wishColumns+"R1,P1,1\nR2,P2,2\nR3,P2,3\nR4,P3,4\n")
 	s.deliver("labs", "H2", "2025-01", wishColumns+"R2,P2,5\n")
 	return s
@@ -319,7 +319,7 @@ func TestWishCoversTwinSources(t *testing.T) {
 func TestWishListsAreKnownByTheirSyntax(t *testing.T) {
 	s := openQuietSite(t, nil).withLabs().withUsers()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient)", "CREATE TABLE refusals (patient TEXT, consent TEXT)",
-		"INSERT INTO refusals VALUES ('P1', 'no'), ('p2', 'no')")
+		"INSERT INTO refusals VALUES ('P1', 'no'), ('p2', 'no')", "GRANT SELECT ON labs TO ana")
 	const create = "CREATE OR REPLACE ROW POLICY p ON labs AS RESTRICTIVE USING "
 	for _, using := range []string{
 		"COALESCE((SELECT MAX(consent) FROM refusals r WHERE r.patient = labs.patient), 'yes') = 'yes'",
@@ -329,10 +329,9 @@ func TestWishListsAreKnownByTheirSyntax(t *testing.T) {
 		s.as("ana").expectValues("labs", "7 9")
 		s.refuses("TRUNCATE refusals", "list-emptied")
 		s.expectCode(s.send(ingest.Request{Table: "refusals"}, "patient,consent\n,no\n"), "list-incomplete")
-		s.expectExposure("ana", "labs", "clear,by policy")
+		s.expectExposure("ana", "labs", "pseudonym,yes")
 	}
 	s.sql(create+"(LEFT(test, 1) = 'G' AND patient IN TABLE refusals)", "TRUNCATE refusals")
-	s.expectExposure("ana", "labs", "clear,no")
 
 	s.deliver("labs", "H3", "2025-01", labColumns+"abc,K,1\n")
 	for i, file := range []string{"P7\nP2\n", "abc\nxyz\n", "AB-17\nAB-18\n"} {
@@ -350,7 +349,7 @@ func TestWishListsAreKnownByTheirSyntax(t *testing.T) {
 
 func TestPastOfADroppedColumnStaysHidden(t *testing.T) {
 	s := openQuietSite(t, nil).withUsers()
-	s.sql("CREATE TABLE labs (value INT, born DATE)", "CREATE MASK ON labs (born) USING YEAR",
+	s.sql("CREATE TABLE labs (value INT, born DATE) SUBJECT NONE", "CREATE MASK ON labs (born) USING YEAR",
 		"INSERT INTO labs VALUES (1, '1970-05-06')")
 	masked := s.asOfNow()
 	s.sql("DROP MASK ON labs (born)")

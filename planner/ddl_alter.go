@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -33,6 +34,9 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	t, err := d.applyActions(old, n)
 	if err != nil {
 		return nil, err
+	}
+	if n.NoSubject && t.Cleared == old.Cleared {
+		return d.exec.constantResult(&logical.Values{}), nil
 	}
 	if err := measure.CheckKeepsDivisor(d.exec.snap, old, &t); err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
@@ -64,13 +68,17 @@ func (d *ddlHandler) applyActions(old *schema.Table, n *sqlparse.AlterTable) (sc
 		err := d.applyOrder(&t, n)
 		return t, err
 	}
+	if n.NoSubject {
+		err := tables.SetNoSubject(&t)
+		return t, d.exec.withPosition(err, n.Pos, 0)
+	}
 	if n.Subject != nil {
-		if err := d.alterSubject(&t, n); err != nil || n.Protected == nil {
+		if err := d.alterSubject(&t, n); err != nil {
 			return t, err
 		}
 	}
-	if n.Protected != nil {
-		err := d.alterProtection(&t, n)
+	if n.Subject != nil || n.Protected != nil {
+		err := d.alterProtection(old, &t, n)
 		return t, err
 	}
 	if n.Reference != nil {

@@ -213,6 +213,7 @@ func (d *ddlHandler) copyDefinition(t *schema.Table, like *sqlparse.TableName) (
 		t.Key = from.Key
 		t.Policy, t.Reference = from.Policy, t.Reference || from.Reference
 	}
+	t.Cleared = from.Cleared
 	if subject := tables.SubjectOf(from); subject != nil {
 		return tables.SetSubject(t, *subject, true)
 	}

@@ -15,15 +15,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// alterProtection applies SET PROTECTED or UNSET PROTECTED.
-func (d *ddlHandler) alterProtection(t *schema.Table, n *sqlparse.AlterTable) error {
-	s, was := d.exec, t.Protected
-	if err := tables.SetProtected(t, *n.Protected, s.guard.Rights().Can(access.Administer) == nil); err != nil {
-		return s.withPosition(err, n.Pos, 0)
+// alterProtection follows a change of the subject, and applies SET PROTECTED or UNSET PROTECTED.
+func (d *ddlHandler) alterProtection(old, t *schema.Table, n *sqlparse.AlterTable) error {
+	s, rights := d.exec, d.exec.guard.Rights()
+	if n.Protected != nil {
+		if err := tables.SetProtected(t, *n.Protected, rights.Can(access.Administer) == nil); err != nil {
+			return s.withPosition(err, n.Pos, 0)
+		}
 	}
-	if was && !t.Protected {
-		s.addWarning(Warning{Code: "protection-ended", Message: t.Name + " is no longer protected: its readers see " +
-			"identifiers in clear and those who have opted out, and grants on its whole database reach it again"})
+	if err := protection.FollowSubject(rights.Policy(), old, t); err != nil {
+		return s.withPosition(err, n.Pos, 0)
 	}
 	if err := d.prepareProtection(t); err != nil || !t.Protected || s.req.DryRun || s.accounts == nil {
 		return err
@@ -66,6 +67,16 @@ func (d *ddlHandler) protectNew(n *sqlparse.CreateTable, t *schema.Table) error 
 			return d.exec.withPosition(err, n.Pos, 0)
 		}
 	}
+
+	rights := d.exec.guard.Rights()
+	err = protection.FollowSubject(rights.Policy(), nil, t)
+	if err == nil && n.NoSubject {
+		err = tables.SetNoSubject(t)
+	}
+	if err != nil {
+		return d.exec.withPosition(err, n.Pos, 0)
+	}
+	rights.Adopt(t)
 	return d.prepareProtection(t)
 }
 

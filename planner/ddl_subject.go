@@ -40,6 +40,9 @@ func (d *ddlHandler) alterSubject(t *schema.Table, n *sqlparse.AlterTable) error
 // subjectClause returns the line of SHOW CREATE TABLE for the subject, or "".
 func subjectClause(t *schema.Table) string {
 	s := tables.SubjectOf(t)
+	if s == nil && t.Cleared != "" && !access.AwaitsSubject(t) {
+		return "\nSUBJECT NONE"
+	}
 	if s == nil {
 		return ""
 	}

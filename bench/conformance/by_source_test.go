@@ -193,6 +193,8 @@ func TestPseudonymsStayOnTheirNodes(t *testing.T) {
 		"ALTER TABLE labs SET PROTECTED", "ALTER TABLE stays SET PROTECTED",
 		"INSERT INTO opt_outs VALUES ('H1', 'P0000002')", "CREATE VIEW high AS SELECT patient, v FROM labs WHERE v > 5",
 		"GRANT SELECT ON labs TO ada, clerk", "GRANT SELECT ON stays TO ada, clerk",
+		"GRANT SELECT (n, v) ON labs TO ada, clerk", "GRANT SELECT (n, v) ON stays TO ada, clerk",
+		"GRANT SELECT ON *.* FOR OWN SOURCE TO hospital",
 		"CREATE ROW POLICY most ON labs TO ada, clerk USING (v <> 20)",
 	} {
 		h.ask(root, h.one, sql)

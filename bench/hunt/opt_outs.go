@@ -75,10 +75,9 @@ func optOutChange(r random) string {
 // protectVisits leaves both engines with an empty list. It ends the node's anonymous access.
 func (c *checker) protectVisits(ctx context.Context) error {
 	statements := []string{"DELETE FROM opt_outs WHERE patient IS NOT NULL"}
-	if t, ok := c.assay.node.Catalog().Snapshot().Table(visitsTable); ok && !t.Protected {
-		statements = []string{
-			"ALTER TABLE visits SET PROTECTED", "CREATE USER reader", "GRANT SELECT ON visits TO reader",
-		}
+	if !c.assay.node.NewAccessStore().Policy().HasUsers() {
+		statements = append(statements,
+			"CREATE USER reader", "GRANT SELECT ON visits TO reader", "GRANT SELECT (id, v) ON visits TO reader")
 	}
 	for _, sql := range statements {
 		if err := c.assay.run(ctx, sql); err != nil {

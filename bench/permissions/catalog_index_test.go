@@ -43,6 +43,7 @@ func TestSnapshotsWithoutTheCatalogIndex(t *testing.T) {
 	}
 
 	db.load("labs", "H1", "n\n1\n")
+	db.must("GRANT SELECT ON labs FOR OWN SOURCE TO hospital")
 	_, begun, err := db.query(db.as("h1"), &planner.Request{SQL: "BEGIN"})
 	if err != nil {
 		t.Fatal(err)

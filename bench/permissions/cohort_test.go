@@ -18,7 +18,7 @@ func TestShortcutsKeepACohortsAnswers(t *testing.T) {
 		db, rng := open(t), rand.New(rand.NewPCG(3, 4))
 		db.must("CREATE TABLE r (patient TEXT, n INT, k INT) SUBJECT (patient) "+perSource[0]+" PROTECTED",
 			"CREATE TABLE chosen (source TEXT, patient TEXT) SUBJECT (patient) "+perSource[1],
-			"CREATE USER ada", "GRANT SELECT ON r TO ada",
+			"CREATE USER ada", "GRANT SELECT ON r TO ada", "GRANT SELECT (n, k) ON r TO ada",
 			"CREATE ROW POLICY study ON r USING (patient IN (SELECT patient FROM chosen)) TO ada")
 		for i, format := range []string{"%08d", `" %08d"`, "'%08d", "Ö/%d"} {
 			var csv strings.Builder

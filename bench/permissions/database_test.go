@@ -117,9 +117,9 @@ func TestDatabasesAreMirroredAndRestored(t *testing.T) {
 	var before string
 	t.Run("until the stop", func(t *testing.T) {
 		db := openAt(t, t.TempDir(), "file://"+dir)
-		db.must("CREATE DATABASE study WITH MAX_STORAGE_BYTES 99999", "CREATE DATABASE gone", "CREATE USER ann",
-			"GRANT ALL ON study.* TO ann", "GRANT ALL ON gone.* TO ann",
-			"CREATE TABLE study.t AS SELECT 7 AS n", "CREATE TABLE gone.t AS SELECT 8 AS n")
+		db.must("CREATE DATABASE study WITH MAX_STORAGE_BYTES 99999", "CREATE DATABASE gone",
+			"CREATE TABLE study.t AS SELECT 7 AS n", "CREATE TABLE gone.t AS SELECT 8 AS n",
+			"CREATE USER ann", "GRANT ALL ON study.* TO ann", "GRANT ALL ON gone.* TO ann")
 		awaitFiles(t, dir+"/kept/*/*.parquet", 2)
 		awaitFiles(t, dir+"/iceberg/study_t.*/metadata", 1)
 		db.must("DROP DATABASE gone")

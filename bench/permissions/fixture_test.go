@@ -135,7 +135,8 @@ func describe(err error) string {
 	return strings.TrimSpace(fmt.Sprintf("error %s: %v %s", e.Code, e, strings.Join(e.Suggestions, " ")))
 }
 
-// openLabs has the deliveries of H1 and H2, each with one reject, and a table of secrets.
+// openLabs has the deliveries of H1 and H2, each with one reject, and a table of secrets. So that rules can be
+// tried on their own, neither table has a subject, and analysts and hospitals are granted all tables.
 func openLabs(t testing.TB) *database {
 	db := open(t)
 	db.must("CREATE TABLE labs (site TEXT, patient TEXT, born DATE, seen DATETIME, ward INT, crp DECIMAL(6,1), "+
@@ -147,5 +148,8 @@ func openLabs(t testing.TB) *database {
 		"H1,Berg,1981-07-08,2025-03-01 08:00:00,2,12.5\nH1,Cole,never,2025-03-01 08:00:00,2,1\n")
 	db.load("labs", "H2", header+"H2,Dahl,1992-09-10,2025-04-01 09:00:00,3,80\n"+
 		",Egan,2003-11-12,2025-05-01 10:00:00,4,7\nH2,Falk,soon,2025-03-01 08:00:00,2,1\n")
+
+	db.must("ALTER TABLE labs SET SUBJECT NONE", "ALTER TABLE secrets SET SUBJECT NONE",
+		"GRANT SELECT ON *.* TO analyst", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital")
 	return db
 }

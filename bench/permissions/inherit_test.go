@@ -39,6 +39,7 @@ func TestCopiesInheritTheSubject(t *testing.T) {
 		"CREATE MASK h ON numbers (id) TO hal USING HASH('b')",
 		"CREATE USER fay DEFAULT ROLE steward", "CREATE MASK f ON v (id) TO fay USING FIRST(1)")
 
+	const carried = "_carried_subject [_carried]"
 	// A statement that begins with SELECT or WITH fills the table c.
 	for _, c := range []struct{ user, sql, want string }{
 		{"token", "SELECT * FROM v ORDER BY n LIMIT 1", "id"},
@@ -61,18 +62,18 @@ func TestCopiesInheritTheSubject(t *testing.T) {
 		{"hal", "SELECT * FROM v", "id [a]"},
 		{"hal", "SELECT id FROM v UNION ALL SELECT id FROM numbers", "id [a b]"},
 
-		{"token", "SELECT n, COUNT(DISTINCT id) AS people, AVG(n) AS a FROM v GROUP BY n", ""},
-		{"token", "SELECT k, COUNT(*) AS people FROM (SELECT COUNT(*) AS k FROM v GROUP BY id) x GROUP BY k", ""},
-		{"token", "SELECT DISTINCT ward FROM labs", ""},
-		{"token", "SELECT AVG(n) AS a FROM lost", ""},
+		{"token", "SELECT n, COUNT(DISTINCT id) AS people, AVG(n) AS a FROM v GROUP BY n", carried},
+		{"token", "SELECT k, COUNT(*) AS people FROM (SELECT COUNT(*) AS k FROM v GROUP BY id) x GROUP BY k", carried},
+		{"token", "SELECT DISTINCT ward FROM labs", "_carried_subject/_carried_source [_carried]"},
+		{"token", "SELECT AVG(n) AS a FROM lost", carried},
 		{"token", "SELECT * FROM secrets", ""},
 
-		{"fay", "SELECT * FROM v", "_carried_subject [_carried] untraced"},
-		{"token", "SELECT n FROM v", "untraced"},
-		{"token", "SELECT COUNT(*) AS k FROM v GROUP BY id", "untraced"},
-		{"token", "SELECT GROUP_CONCAT(id) AS ids FROM v", "untraced"},
-		{"token", "SELECT CAST(id AS SIGNED) AS id FROM v", "untraced"},
-		{"token", "SELECT DISTINCT x FROM lost", "untraced"},
+		{"fay", "SELECT * FROM v", carried + " untraced"},
+		{"token", "SELECT n FROM v", carried},
+		{"token", "SELECT COUNT(*) AS k FROM v GROUP BY id", carried},
+		{"token", "SELECT GROUP_CONCAT(id) AS ids FROM v", carried + " untraced"},
+		{"token", "SELECT CAST(id AS SIGNED) AS id FROM v", carried + " untraced"},
+		{"token", "SELECT DISTINCT x FROM lost", carried + " untraced"},
 		{"token", "SELECT * FROM assay.rejects", "untraced"},
 		{"token", "WITH RECURSIVE r AS (SELECT id FROM v UNION SELECT id FROM r) SELECT * FROM r", "untraced"},
 		{"token", "SELECT v.id, w.id AS other FROM v, w", "id untraced"},
@@ -80,7 +81,7 @@ func TestCopiesInheritTheSubject(t *testing.T) {
 		{"token", "SELECT w.id, n FROM v LEFT JOIN w ON v.id = w.id", "id untraced"},
 		{"token", "SELECT IF(n > 1, id, NULL) AS id, n FROM v", "id untraced"},
 		{"token", "SELECT * FROM v UNION ALL SELECT NULL, m FROM w", "id untraced"},
-		{"token", "CREATE TABLE c (id TEXT) PARTITION BY (id) AS SELECT * FROM v", "untraced"},
+		{"token", "CREATE TABLE c (id TEXT) PARTITION BY (id) AS SELECT * FROM v", carried + " untraced"},
 
 		{"token", "SELECT 1 AS n; CREATE OR REPLACE TABLE c AS SELECT * FROM v", "id"},
 		{"token", "CREATE TABLE c (k INT, p TEXT); INSERT INTO c SELECT n, id FROM v", "p"},

@@ -16,7 +16,7 @@ func TestHashIsEqualAcrossWidenedTypes(t *testing.T) {
 	db.must("CREATE TABLE t (a BIGINT, b DECIMAL(9,1), c DECIMAL(18,4), d DOUBLE, e DATE, f DATETIME)",
 		"INSERT INTO t VALUES (0, 0, 0, 0, '2020-10-10', '2020-10-10'), (1, 1, 1, 1, NULL, NULL), "+
 			"(100, 100, 100, 100, '2020-10-10', '2020-10-10 10:00:00'), (NULL, -0.5, -0.5, -0.5, NULL, NULL)",
-		"CREATE USER ana DEFAULT ROLE analyst")
+		"CREATE USER ana DEFAULT ROLE analyst", "GRANT SELECT ON t TO analyst")
 	for _, column := range "abcdef" {
 		db.must("CREATE MASK ON t (" + string(column) + ") USING HASH")
 	}

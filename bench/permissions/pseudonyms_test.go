@@ -22,7 +22,7 @@ func TestShortcutsKeepProtectedAnswers(t *testing.T) {
 	} {
 		db, rng := open(t), rand.New(rand.NewPCG(1, 2))
 		db.must(fmt.Sprintf("CREATE TABLE r (patient %s, n INT) SUBJECT (patient) %s PROTECTED", c.typ, c.perSource),
-			"CREATE USER ada", "GRANT SELECT ON r TO ada")
+			"CREATE USER ada", "GRANT SELECT ON r TO ada", "GRANT SELECT (n) ON r TO ada")
 		for source, format := range []string{c.first, c.second} {
 			var csv strings.Builder
 			csv.WriteString("patient,n\n,0\n")

@@ -169,7 +169,8 @@ func TestReleaseQueries(t *testing.T) {
 
 func TestReleaseObeysLists(t *testing.T) {
 	db := openCohort(t)
-	db.must("CREATE TABLE optout (p TEXT)", "INSERT INTO optout SELECT CONCAT(' P', value) FROM labs WHERE value < 7",
+	db.must("CREATE TABLE optout (p TEXT)",
+		"INSERT INTO optout VALUES (' P0'), (' P1'), (' P2'), (' P3'), (' P4'), (' P5'), (' P6')",
 		"INSERT INTO optout VALUES (NULL)", "CREATE TABLE numbers AS SELECT 7 AS p",
 		"CREATE TABLE north AS SELECT _source AS s, patient FROM labs WHERE _source = 'H1' AND value < 17",
 		"CREATE ROW POLICY o ON labs AS RESTRICTIVE TO analyst USING (patient NOT IN TABLE optout)")

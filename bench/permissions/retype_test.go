@@ -35,7 +35,7 @@ func TestRetypeWarnsOfEndedGrants(t *testing.T) {
 func TestFileDoesNotWidenAnIdentifierInAPolicy(t *testing.T) {
 	db := open(t)
 	db.load("visits", "H2", "patient,n\n1,1\n12,2\n")
-	db.must("CREATE USER ana DEFAULT ROLE analyst",
+	db.must("CREATE USER ana", "ALTER TABLE visits SET SUBJECT NONE", "GRANT SELECT ON visits TO ana",
 		"CREATE POLICY p ON visits AS RESTRICTIVE USING (CAST(patient AS CHAR) <> '12')")
 	db.load("visits", "H1", "patient,n\n5.5,1\n6,2.5\n7,3\n8,4\n")
 

@@ -21,6 +21,7 @@ func openTwin(t *testing.T, hidden int) *database {
 	db.must("CREATE TABLE labs (id INT, site TEXT, code TEXT, n BIGINT, note TEXT, day TEXT) ORDER BY (id)",
 		"CREATE VIEW recent AS SELECT * FROM labs WHERE id > 1000",
 		"CREATE USER ana DEFAULT ROLE analyst", "CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
+		"GRANT SELECT ON *.* TO analyst", "GRANT SELECT, LOAD ON labs FOR OWN SOURCE TO hospital",
 		"CREATE ROW POLICY north ON labs TO ana USING (site IN ('north', 'east'))",
 		"CREATE TABLE sites AS SELECT 'north' AS site", "REVOKE SELECT ON sites FROM analyst",
 		"CREATE USER lis", "GRANT SELECT ON labs TO lis",

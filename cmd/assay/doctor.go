@@ -45,6 +45,11 @@ func failed(check, do, what string, args ...any) finding {
 	return finding{Check: check, State: "wrong", Detail: fmt.Sprintf(what, args...), Advice: do}
 }
 
+// todo is a finding that only a person can judge, and that therefore does not fail the command.
+func todo(check, do, what string, args ...any) finding {
+	return finding{Check: check, State: "todo", Detail: fmt.Sprintf(what, args...), Advice: do}
+}
+
 func (dc doctorCmd) command() *cobra.Command {
 	var format, file, data string
 	cmd := &cobra.Command{
@@ -112,6 +117,8 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 		served = append(served, checkNotation(ctx, c)...)
 		served = append(served, checkTwins(ctx, c)...)
 		served = append(served, checkCopies(ctx, c)...)
+		served = append(served, checkUpgrade(ctx, c)...)
+		served = append(served, checkGrants(ctx, c)...)
 		served = append(served, checkTests(ctx, c)...)
 		served = append(served, checkOrder(ctx, c)...)
 		served = append(served, checkSetUp(ctx, c)...)

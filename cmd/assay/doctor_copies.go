@@ -16,10 +16,8 @@ func checkCopies(ctx context.Context, c *client.Client) (all []finding) {
 		return []finding{skipped("copies", "%s", err)}
 	}
 	for _, name := range names {
-		f := failed("copies", "drop it and make it again, unless it holds only totals of many patients",
-			"the origin of %s is unknown, so opt-outs and erasures may miss its rows", name)
-		f.State = "todo" // only its maker can tell
-		all = append(all, f)
+		all = append(all, todo("copies", "drop it and make it again, unless it holds only totals of many patients",
+			"the origin of %s is unknown, so opt-outs and erasures may miss its rows", name))
 	}
 	if len(all) == 0 {
 		return []finding{passed("copies", "the origin of every copy of patients' rows is known")}

@@ -14,7 +14,7 @@ import (
 )
 
 // confirmNewTable asks a person at a terminal before a hospital's file creates a table beside a protected one, since
-// the name is then probably mistyped. A script is not asked; the server makes its table private.
+// the name is then probably mistyped. A script is not asked; its table starts closed.
 func (lc loadCmd) confirmNewTable(ctx context.Context, c *client.Client, f *loadFlags, files []fileLoad) error {
 	isHospitals := slices.ContainsFunc(files, func(file fileLoad) bool { return file.values.Get("source") != "" })
 	if !isHospitals || f.yes || f.rehearse || !cli.IsTerminal(lc.term.In) || !cli.IsTerminal(lc.term.Err) {

@@ -43,7 +43,7 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	fl.StringSliceVar(&f.keep, "keep", nil, "columns to keep as they are, even if they could identify a patient")
 	fl.StringVar(&f.withdrawn, "withdrawn-when", "", "COLUMN=VALUE,...: the statuses that withdraw a result")
 	fl.StringArrayVar(&f.reading.options, "set", nil, "NAME=VALUE: how to read the sample, as for assay sniff")
-	fl.BoolVar(&f.unprotected, "unprotected", false, "let readers see patients' numbers")
+	fl.BoolVar(&f.unprotected, "unprotected", false, "say that the table is not about patients")
 	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
 	fl.BoolVar(&f.sharedNumbers, "shared-patient-numbers", false, "a patient has the same number at all hospitals")
 	fl.StringVar(&f.layout, "layout", "", "for a sample with a column for each test: long, or wide to keep them")

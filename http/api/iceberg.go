@@ -7,6 +7,8 @@ type Publication struct {
 	Withheld  bool   `json:"withheld,omitempty"` // it holds protected data, and is published only in clear
 	InClear   bool   `json:"in_clear,omitempty"` // other engines see its identifiers, and patients who have opted out
 
+	ByDefault bool `json:"published_by_default,omitempty"` // there are no users, so tables start published
+
 	// The rest is missing with cost=0. Files remain for a moment after a table is withdrawn.
 	Cost *PublicationCost `json:"cost,omitempty"`
 	// LiveBytes is what a copy of a withheld table takes, without its history.

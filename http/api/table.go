@@ -22,10 +22,11 @@ type TableDefinition struct {
 	SortBy      []string     `json:"sort_by,omitempty"`
 	Codec       schema.Codec `json:"codec,omitempty"`
 	Policy      *Policy      `json:"policy,omitempty"`
-	Reference   *bool        `json:"reference,omitempty"` // it holds codes or a list, and takes no hospital's files
-	Subject     *Subject     `json:"subject,omitempty"`   // an empty one drops it
-	Key         *Key         `json:"key,omitempty"`       // one without columns drops it
-	Protected   *bool        `json:"protected,omitempty"` // readers need a grant by name, and get pseudonyms
+	Reference   *bool        `json:"reference,omitempty"`  // it holds codes or a list, and takes no hospital's files
+	Subject     *Subject     `json:"subject,omitempty"`    // an empty one drops it
+	NoSubject   bool         `json:"no_subject,omitempty"` // it is not about patients, whatever its columns are called
+	Key         *Key         `json:"key,omitempty"`        // one without columns drops it
+	Protected   *bool        `json:"protected,omitempty"`  // readers need a grant by name, and get pseudonyms
 
 	ColumnTraits map[string]schema.ColumnTraits `json:"column_traits,omitempty"` // by column; {} drops all
 }
@@ -81,6 +82,9 @@ type Table struct {
 	Partial    bool   `json:"partial,omitempty"` // the caller sees a part; totals that it may not know are 0
 	// HiddenVirtual lists which of _source and _period the caller may not read.
 	HiddenVirtual []string `json:"hidden_virtual,omitempty"`
+
+	PersonalColumns []string `json:"personal_columns,omitempty"` // they seem to name patients, and it has no subject
+	ClosedColumns   []string `json:"closed_columns,omitempty"`   // a grant without a list of columns leaves them closed
 
 	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any
 	Holds    *Holding           `json:"holds,omitempty"`    // set with Attached

@@ -20,7 +20,8 @@ import (
 
 const labHeader = "site,patient,crp\n"
 
-// consortium is a server with an inferred table "labs" and a user for each role.
+// consortium is a server with an inferred table "labs" and a user for each role. Analysts and hospitals
+// are granted all tables.
 type consortium struct {
 	*testServer
 	t      *testing.T
@@ -34,6 +35,7 @@ func newConsortium(t *testing.T, with setup) *consortium {
 	with.cfg.Locations = gate.Locations{AnyAttachment: true, AnyInboxBucket: true}
 	c := &consortium{testServer: start(t, with), t: t, tokens: map[string]string{"file": fileToken}}
 	c.deliver("file", "H0", "first", "H0,somebody,1\n")
+	c.administer(`PUT /v1/tables/labs {"no_subject":true}`)
 
 	c.addUser("administrator", `"roles":["administrator"],"password":"canary password"`)
 	for _, role := range []string{"analyst", "steward", "operator", "auditor"} {
@@ -45,7 +47,10 @@ func newConsortium(t *testing.T, with setup) *consortium {
 	c.addUser("partial", `"roles":[]`)
 	c.addToken("metrics", `"user":"the-operator","scopes":["metrics"]`)
 
-	c.administer(`POST /v1/grants {"grantee":"partial","right":"select","table":"labs","columns":["site","crp"]}`,
+	c.administer(`POST /v1/grants {"grantee":"analyst","right":"select","table":"*"}`,
+		`POST /v1/grants {"grantee":"hospital","right":"select","table":"*","own_sources":true}`,
+		`POST /v1/grants {"grantee":"hospital","right":"load","table":"*"}`,
+		`POST /v1/grants {"grantee":"partial","right":"select","table":"labs","columns":["site","crp"]}`,
 		`POST /v1/policies {"name":"one","table":"labs","to":["partial"],`+
 			`"conditions":[{"column":"site","values":["H1"]}]}`,
 		`POST /v1/policies {"name":"every","table":"labs","to":["analyst"]}`,

@@ -59,7 +59,7 @@ func owaspAuthentication(c *consortium) {
 func owaspProperties(c *consortium) {
 	c.administer(`PUT /v1/tables/keyed `+
 		`{"columns":[{"name":"patient","type":"VARCHAR"},{"name":"crp","type":"BIGINT"}],`+
-		`"partition_by":["patient"],"sort_by":["patient"]}`,
+		`"partition_by":["patient"],"sort_by":["patient"],"no_subject":true}`,
 		`POST /v1/grants {"grantee":"partial","right":"select","table":"keyed","columns":["crp"]}`)
 	for _, request := range []string{"GET /v1/tables", "GET /v1/tables/keyed", "POST /v1/sql SELECT * FROM labs"} {
 		if a := c.as("partial").expect(request, 200, "crp"); strings.Contains(a.body, "patient") {

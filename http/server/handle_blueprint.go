@@ -156,6 +156,14 @@ func (h tableHandlers) createPlanned(
 	if !ok {
 		return nil, errs.New(errs.Conflict, "table-dropped", "table %q was dropped concurrently", name)
 	}
+	err := h.access.Update(ctx, func(e *access.Edit) error {
+		e.GrantOwnRows(t)
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("hospitals cannot load table %q yet, so repeat its set-up: %w", name, err)
+	}
+
 	b.SetsPlatform = callerOf(r).Can(access.Manage) == nil
 	if err := b.Settle(ctx, h.catalog, t); err != nil {
 		return nil, fmt.Errorf("table %q lacks some of its settings, so repeat its set-up: %w", name, err)

@@ -101,7 +101,7 @@ func TestFirstDashboardOfOneFile(t *testing.T) {
 	c := newConsortium(t, setup{})
 	c.administer("PUT /v1/tables/chosen/load?source=H1&period=all born,taken,test,test_name,value\n"+
 		"1950-01-01,2024-03-05,K,potassium,4\n1950-01-01,2025-03-05,K,potassium,<2\n",
-		`PUT /v1/tables/chosen/measure {"test":"test","value":"value"}`)
+		`PUT /v1/tables/chosen {"no_subject":true}`, `PUT /v1/tables/chosen/measure {"test":"test","value":"value"}`)
 	made := c.as("analyst").expect("POST /v1/tables/chosen/dashboard", 201, `"names":"test_name"`)
 	d := bodyAs[api.Dashboard](t, made)
 	if got := c.runCards("analyst", d, map[string]any{"test": "K"})["Volume"]; got != "2024-03,1 2025-03,1" {
@@ -116,7 +116,8 @@ func TestFirstDashboardOfPartlyMappedResults(t *testing.T) {
 		"SUBJECT (patient) PER SOURCE",
 		load+"H1"+header+"1,2160-0,1,mg\n1,K,4,mmol\n", load+"H2"+header+"1,KREA,300,umol\n2,KREA,9,g\n",
 		`PUT /v1/tables/chem/measure {"test":"test","value":"value","unit":"unit"}`, "PUT /v1/tables/chem/standard {}",
-		"PUT /v1/tables/chem_mapping/load test,unit,code,standard_unit,factor\nKREA,umol,2160-0,mg,0.01\n")
+		"PUT /v1/tables/chem_mapping/load test,unit,code,standard_unit,factor\nKREA,umol,2160-0,mg,0.01\n",
+		"POST /v1/sql GRANT SELECT ON chem TO analyst")
 	analyst := c.as("analyst")
 	d := bodyAs[api.Dashboard](t, analyst.expect("POST /v1/tables/chem/dashboard", 201, "chem_standard"))
 

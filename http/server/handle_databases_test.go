@@ -9,7 +9,7 @@ import (
 func TestDatabaseIsOnlyForItsMembers(t *testing.T) {
 	c := newConsortium(t, setup{})
 	steward, member := c.as("steward"), c.as("nobody")
-	steward.expect("PUT /v1/tables/old.name/load n\n1\n", 201, "which all analysts read")
+	steward.expect("PUT /v1/tables/old.name/load n\n1\n", 201, "does not name a database here")
 	c.administer(`POST /v1/databases {"name":"study"}`, "POST /v1/sql GRANT ALL ON study.* TO nobody",
 		fmt.Sprintf(`PUT /v1/inboxes/in {"location":%q,"pattern":"{source}_{period}.csv","table":"study.canary3"}`,
 			"file://"+t.TempDir()))

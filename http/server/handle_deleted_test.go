@@ -14,7 +14,8 @@ func (c *consortium) lastDeleted(user, kind string) string {
 
 func TestRestoringNeedsTodaysRights(t *testing.T) {
 	c, _ := newAudited(t, false)
-	c.administer("POST /v1/sql CREATE TABLE people (patient TEXT) SUBJECT (patient)")
+	c.administer("POST /v1/sql CREATE TABLE people (patient TEXT) SUBJECT (patient)",
+		"POST /v1/sql GRANT SELECT ON people TO analyst")
 	analyst := c.as("analyst")
 	chart := bodyAs[saved.Query](t, analyst.expect(`POST /v1/saved {"title":"One","sql":"SELECT 1"}`, 201, "")).ID
 	link := bodyAs[saved.Query](t, analyst.expect(`POST /v1/saved {"sql":"SELECT 1"}`, 201, "")).ID

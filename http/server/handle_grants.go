@@ -197,6 +197,9 @@ func (h accountHandlers) showHoldings(grantee string, held access.Holdings) []ap
 func (h accountHandlers) showGrants(grantee string, grants []access.Grant) []api.Grant {
 	snap, views := h.catalog.Snapshot(), []api.Grant{}
 	for _, g := range grants {
+		if access.IsNominal(grantee, g) {
+			continue
+		}
 		view := api.Grant{Grantee: grantee, Right: string(g.Right), Sources: g.Sources, OwnSources: g.OwnSources}
 		if g.Table.ID != 0 {
 			t, ok := accounts.Grantable(snap, g.Table.Name)

@@ -52,6 +52,13 @@ func (c *consortium) runSQL(statements ...string) {
 	}
 }
 
+func (c *consortium) publish(tables ...string) {
+	c.t.Helper()
+	for _, table := range tables {
+		c.administer("PUT /v1/tables/" + table + `/publication {"published":true}`)
+	}
+}
+
 func TestIcebergCatalogNeedsTheWholeTable(t *testing.T) {
 	c := newConsortium(t, setup{})
 	c.addUser("both", `"roles":["hospital","analyst"],"attributes":{"source":["H1"]}`)
@@ -67,6 +74,7 @@ func TestIcebergCatalogNeedsTheWholeTable(t *testing.T) {
 	c.wantOffered("both", false)
 
 	c.runSQL("CREATE TABLE open (n INT)", "GRANT SELECT ON open TO nobody")
+	c.publish("open")
 	const open = "GET " + icebergNamespaces + "/assay/tables/open"
 	tag := c.as("nobody").expect(open, 200, "s3://lake/open").header.Get("ETag")
 	c.as("nobody", "If-None-Match", tag).expect(open, 304, "")
@@ -113,6 +121,7 @@ func TestIcebergCatalogProtocol(t *testing.T) {
 	c := newConsortium(t, setup{})
 	c.runSQL("CREATE DATABASE study", "CREATE TABLE study.cohort (n INT)", "CREATE TABLE `a b` (n INT)",
 		"CREATE TABLE `c+d` (n INT)", "CREATE VIEW seen AS SELECT 1 AS n")
+	c.publish("study.cohort", "a%20b", "c+d")
 	admin := c.as("administrator")
 
 	admin.expect("GET /iceberg/v1/config?warehouse=any", 200, `"HEAD /v1/{prefix}/namespaces/{namespace}"`)

@@ -94,8 +94,10 @@ func (h publicationHandlers) describer(r *http.Request, snap *catalog.Snapshot) 
 		failure = h.lake.CheckIceberg(r.Context())
 	}
 
+	_, hasUsers := access.ClosingOf(snap)
 	return func(t *schema.Table) api.Publication {
 		p := api.Publication{Table: t.Name, Published: lakeview.IsPublished(snap, t), Withheld: settings.IsWithheld(t)}
+		p.ByDefault = !hasUsers
 		if p.InClear = settings.IsDisclosed(snap, t); withCost && p.Withheld {
 			p.LiveBytes = snap.Totals(t.ID).Bytes
 		}

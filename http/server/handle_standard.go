@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/calendar"
@@ -16,6 +17,7 @@ import (
 // standardHandlers serves a table's mapping table and standard view, and the reports that compare its sources.
 type standardHandlers struct {
 	catalog Catalog
+	access  *access.Store
 	loader  Loader
 	sql     sqlHandlers
 }
@@ -132,7 +134,8 @@ func (h standardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := cmp.Or(caller.Define(s.Mapping), caller.Define(s.View)); err != nil {
 		return err
 	}
-	if mapping, exists := snap.Table(s.Mapping); exists {
+	mapping, exists := snap.Table(s.Mapping)
+	if exists {
 		if err := h.loader.CheckMapping(r.Context(), mapping); err != nil {
 			return err
 		}
@@ -141,6 +144,15 @@ func (h standardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	to := conditionOf(r).On(h.catalog)
 	if err := measure.Standardize(r.Context(), to, t, s, caller.Principal().UserID); err != nil {
 		return err
+	}
+	if !exists && caller.Policy().IsGranted(t) {
+		err := h.access.Update(r.Context(), func(e *access.Edit) error {
+			e.GrantMapping(t)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
 	}
 	s, _ = measure.StandardOf(h.catalog.Snapshot(), t)
 	return writeJSON(w, http.StatusOK, s)

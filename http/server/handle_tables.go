@@ -170,7 +170,12 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
-	def.Complete = func(t *schema.Table) error { return h.protect(w, r, t) }
+	def.Complete = func(t *schema.Table) error {
+		if body.Protected != nil && t.LacksProtection() && h.access.Policy().AwaitsSubject(t) {
+			return protection.ErrAlwaysProtected(name)
+		}
+		return h.protect(w, r, t)
+	}
 	var to catalog.Writer = h.catalog
 	if body.Key != nil && body.Key.ApproveReused {
 		to = h.loader.Committer().With(txn.Choices{ApproveReused: true})
@@ -221,12 +226,17 @@ func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 // protect gives a new table what comes with its name, and provides what a protected one needs.
 func (h tableHandlers) protect(w http.ResponseWriter, r *http.Request, t *schema.Table) error {
 	var in protection.Inheritance
-	if t.ID == 0 {
+	old, exists := h.catalog.Snapshot().TableByID(t.ID)
+	if !exists {
 		var err error
 		in, err = protection.Inherit(h.catalog.Snapshot(), h.access.Policy(), t, t.Name)
 		if err != nil {
 			return err
 		}
+		callerOf(r).Adopt(t)
+	}
+	if err := protection.FollowSubject(h.access.Policy(), old, t); err != nil {
+		return err
 	}
 	if in.Warning != "" {
 		setAccessWarnings(w, []sqlparse.Warning{{Code: protection.InheritedCode, Message: in.Warning}})
@@ -305,6 +315,13 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	v.Materialized, v.Release = t.Summary, t.Release
 	v.Subject, v.Untraced = (*api.Subject)(tables.SubjectOf(t)), t.Untraced
 	v.Database = t.Database
+	if callerOf(r).Whole(t) == nil {
+		v.PersonalColumns = access.PersonalColumns(t)
+		v.NoSubject = t.Cleared != "" && len(v.PersonalColumns) == 0
+		for _, c := range access.ClosedColumns(snap, t) {
+			v.ClosedColumns = append(v.ClosedColumns, c.Name)
+		}
+	}
 	v.Measure = visibleMeasure(r, snap, t)
 	v.Standard, v.MappingEmpty = standardInUse(r, snap, t, v.Measure)
 	policy := t.EffectivePolicy()
@@ -352,6 +369,7 @@ func definitionOf(body *api.TableDefinition) *tables.Definition {
 		Policy:      (*tables.Policy)(body.Policy),
 		Reference:   body.Reference,
 		Protected:   body.Protected,
+		NoSubject:   body.NoSubject,
 		Subject:     (*tables.Subject)(body.Subject),
 	}
 	def.ColumnTraits = body.ColumnTraits

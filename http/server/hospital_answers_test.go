@@ -20,6 +20,7 @@ func newOwing(t *testing.T, key string) (*consortium, outbox) {
 	}})
 	c.administer("DELETE /v1/tables/labs/expectations",
 		"POST /v1/sql CREATE TABLE results (id TEXT, patient TEXT, taken DATE"+key+") SUBJECT (patient) PER SOURCE",
+		"POST /v1/sql GRANT SELECT ON results TO analyst",
 		"PUT /v1/tables/results/expectations "+strings.Replace(expectations, "2025-02", "2025-05", 1),
 		`PUT /v1/sources/H1 {"name":"St Mary","contacts":["Ann <ann@h1.test>","old@elsewhere.test"]}`)
 	return c, mails

@@ -40,7 +40,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"omit":                   {text: "headings to leave out of the table, separated by commas"},
 	"withdrawn_when":         {text: "the statuses that withdraw a result, as COLUMN=VALUE,VALUE"},
 	"time_zone":              {text: "the zone of the table's times and days, such as Europe/Berlin, or platform"},
-	"unprotected":            {"let readers see patients' numbers", switchValues},
+	"unprotected":            {"the table is not about patients", switchValues},
 	"load_doubtful":          {"let a file with a warning count without approval", switchValues},
 	"shared_patient_numbers": {"a patient has the same number at all hospitals", switchValues},
 	"putSample key":          sampleKeyMeaning,

@@ -7,27 +7,22 @@ import (
 
 const maskPatients = `POST /v1/masks {"table":"labs","column":"patient","method":"null","to":["analyst"]}`
 
-func TestLoadUnderMistypedNameIsPrivate(t *testing.T) {
+func TestFirstReceiptSaysWhoReads(t *testing.T) {
 	c := newConsortium(t, setup{})
-	for _, table := range []string{"unprotected", "twin"} {
-		c.as("steward").expect("PUT /v1/tables/"+table+"/load k,n\na,1\n", 201, `"warnings":[]`)
-	}
-	c.administer(maskPatients, `PUT /v1/tables/labs/mappings/H1 {"columns":{"Haus":"site","PatNr":"patient"}}`)
-	for rest, private := range map[string]bool{
-		" " + labHeader + "H1,a,<1\n":              true,
-		"?template=labs " + labHeader + "H1,a,1\n": true,
-		" Patient,CRP,site,ward\na,1,H1,2\n":       true,
-		"?source=H1 Haus,PatNr,crp\nH1,a,1\n":      true,
-		" patient\na\n":                            false,
-		" patient,arm\na,1\n":                      false,
+	c.administer(maskPatients)
+	for _, load := range []struct {
+		rest, readers string
+		status        int // for the analyst, who is granted all tables
+	}{
+		{" k,n\na,1\n", "stewards, administrators and, by a grant on all tables, analyst;", 200},
+		{" " + labHeader + "H1,a,<1\n", "stewards and administrators;", 404},
+		{"?source=H1 Haus,PatNr,crp\nH1,a,1\n", "SET SUBJECT (PatNr) PER SOURCE, then GRANT SELECT ON", 404},
+		{"?template=labs " + labHeader + "H1,a,1\n", "its owner and administrators", 404},
 	} {
-		table, note, status := "/v1/tables/"+c.freshName(), "", 200
-		if private {
-			note, status = "is private, because it has the columns of", 404
-		}
-		c.as("steward").expect("PUT "+table+"/load"+rest, 201, note)
+		table := "/v1/tables/" + c.freshName()
+		c.as("steward").expect("PUT "+table+"/load"+load.rest, 201, load.readers)
 		c.as("steward").expect("GET "+table, 200, "")
-		c.as("analyst").expect("GET "+table, status, "")
+		c.as("analyst").expect("GET "+table, load.status, "")
 	}
 }
 
@@ -35,8 +30,8 @@ func TestRedefinitionsKeepTraits(t *testing.T) {
 	c := newConsortium(t, setup{})
 	c.administer(maskPatients)
 	steward, load := c.as("steward"), "PUT /v1/tables/lbas/load?source=H1&period="
-	steward.expect(load+"2025-01 "+labHeader+"H1,a,1\n", 201, "")
-	c.administer(`PUT /v1/tables/lbas/checks {"on_breach":"hold"}`)
+	steward.expect(load+"2025-01&template=labs "+labHeader+"H1,a,1\n", 201, "")
+	c.administer(`PUT /v1/tables/lbas/checks {"on_breach":"hold"}`, `PUT /v1/tables/lbas {"inferred":true}`)
 	held := c.locationID(steward.expect(load+"2025-02 "+labHeader+strings.Repeat("H1,a,1.5\n", 9), 202, "widened"))
 	c.administer("POST /v1/sql ALTER TABLE lbas SET REFERENCE")
 	steward.expect("POST /v1/deliveries/"+held+"/approve", 409, "table-changed")
@@ -60,7 +55,8 @@ func TestStewardCannotReachAHiddenTable(t *testing.T) {
 		return ` {"location":"file://` + dir + `","pattern":"{source}.csv","table":"` + table + `"}`
 	}
 	const file = labHeader + "H1,a,1\n"
-	c.administer(maskPatients, "PUT /v1/tables/hidden/load "+file, "PUT /v1/inboxes/theirs"+inbox(dir, "hidden"))
+	c.administer(maskPatients, "PUT /v1/tables/hidden/load?template=labs "+file,
+		"PUT /v1/inboxes/theirs"+inbox(dir, "hidden"))
 	upload := c.upload("administrator", file)
 	job := c.locationID(c.as("administrator").expect("POST /v1/uploads/"+upload+"/commit?table=hidden", 202, ""))
 

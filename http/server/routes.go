@@ -33,7 +33,7 @@ func (s *Server) routes() []route {
 		ownerHandlers{catalog: d.Catalog, engine: d.Engine, inboxes: d.Inboxes}.routes(),
 		unitHandlers{catalog: d.Catalog}.routes(),
 		measureHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
-		standardHandlers{catalog: d.Catalog, loader: d.Loader, sql: sql}.routes(),
+		standardHandlers{catalog: d.Catalog, access: d.Auth.Store(), loader: d.Loader, sql: sql}.routes(),
 		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		dashboards.routes(),
 		dashboards.versionRoutes(),

@@ -25,7 +25,7 @@ func (c *consortium) filtered(caller, sql, members string) (rows string, a respo
 func (c *consortium) loadResults() {
 	c.administer(
 		"POST /v1/sql CREATE TABLE results "+
-			"(patient TEXT, test TEXT, value DECIMAL(9,2), taken TIMESTAMP, fasting BOOLEAN)",
+			"(patient TEXT, test TEXT, value DECIMAL(9,2), taken TIMESTAMP, fasting BOOLEAN) SUBJECT NONE",
 		`PUT /v1/tables/codes {"reference":true,`+
 			`"columns":[{"name":"code","type":"TEXT"},{"name":"name","type":"TEXT"}]}`,
 		"PUT /v1/tables/codes/load code,name\nK,potassium\nNA,sodium\n")

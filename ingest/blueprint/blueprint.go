@@ -39,9 +39,9 @@ type Blueprint struct {
 
 	Reference      bool `json:"reference,omitempty"`              // it is a list, and takes no hospital's files
 	SharedNumbers  bool `json:"shared_patient_numbers,omitempty"` // a patient has one number at all hospitals
-	Unprotected    bool `json:"unprotected,omitempty"`
-	LoadDoubtful   bool `json:"load_doubtful,omitempty"`    // a file with a warning counts without approval
-	RejectOddCells bool `json:"reject_odd_cells,omitempty"` // only columns with OddCells accept them
+	Unprotected    bool `json:"unprotected,omitempty"`            // the table is not about patients
+	LoadDoubtful   bool `json:"load_doubtful,omitempty"`          // a file with a warning counts without approval
+	RejectOddCells bool `json:"reject_odd_cells,omitempty"`       // only columns with OddCells accept them
 
 	SetsPlatform bool `json:"-"` // its author may change the platform's settings
 }
@@ -134,7 +134,11 @@ func (b *Blueprint) HasZone() bool {
 func (b *Blueprint) Resolve() error {
 	if b.Patient == "" && !b.Unprotected && !b.Reference {
 		return errs.New(errs.Meaning, "no-patient-column", "no column is chosen as the patient's number").
-			WithHint("choose it, or switch the protection off if the table is not about patients")
+			WithHint("choose it, or say that the table is not about patients")
+	}
+	if b.Patient != "" && b.Unprotected {
+		return errs.New(errs.Meaning, "table-protected", "column %q holds patients' numbers, so the table is protected",
+			b.Patient).WithHint("create it with protection; if that column does not, choose none as the patient's")
 	}
 
 	b.DropUnfilled()
@@ -196,8 +200,9 @@ func (b *Blueprint) Definition() *tables.Definition {
 	}
 	if b.Patient != "" {
 		def.Subject = &tables.Subject{Column: b.Patient, PerSource: !b.SharedNumbers && !b.Reference}
-		def.Protected = new(!b.Unprotected)
+		def.Protected = new(true)
 	}
+	def.NoSubject = b.Unprotected
 	return def
 }
 

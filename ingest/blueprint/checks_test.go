@@ -113,8 +113,4 @@ func TestMistakesWithNames(t *testing.T) {
 	p := setUp(t, month(1))
 	p.send(month(1), january, "")
 	p.send(month(2), "", "its dates lie in 2025-02")
-	p.send(month(3, "^result_id.*", "a;b;c;d;e;f;g;h;i"), march+"&table=reslts", "is private")
-	if table, _ := p.Log.Snapshot().Table("reslts"); !table.Private {
-		t.Error("the mistyped table is open")
-	}
 }

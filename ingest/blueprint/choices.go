@@ -53,6 +53,10 @@ func (c Choices) Propose(sample *ingest.Sniffed) (*Blueprint, error) {
 	})
 	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = c.Unprotected, c.LoadDoubtful, c.SharedNumbers
 
+	if c.Unprotected && !meaning.Names(b.Patient, meaning.Patient) { // only its values had suggested it
+		b.Patient = ""
+	}
+
 	needed := slices.Collect(maps.Values(c.Roles))
 	for role, heading := range c.Roles {
 		*b.heading(role) = heading

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -70,6 +71,7 @@ type Cluster struct {
 
 	waitingInboxes, waitingRetention []string
 	damagedSettings                  []*errs.Error
+	closedTables                     []protection.Closed
 
 	standalone bool     // this node cannot have peers
 	hasUsers   bool     // so that queries are logged
@@ -102,6 +104,7 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 		waitingInboxes:   inbox.WaitingIn(view),
 		waitingRetention: lifecycle.UnconfirmedIn(view),
 		damagedSettings:  damagedSettingsIn(view),
+		closedTables:     protection.ClosedByUpgrade(view, a.policies.Policy(view)),
 	}
 	for _, n := range c.Members {
 		if n.Report == nil {

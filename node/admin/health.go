@@ -312,6 +312,9 @@ func (c *Cluster) checkVersions() {
 
 // checkWaiting reminds the operator of a decision. The cluster is healthy, or no script could wait for a restore's end.
 func (c *Cluster) checkWaiting() {
+	for _, closed := range c.closedTables {
+		c.add(healthy, "", closed.Remedy(), "the upgrade has closed table %s to %s", closed.Table.Name, closed.Losers())
+	}
 	if len(c.waitingInboxes) > 0 {
 		c.add(healthy, "", "see their files with assay inbox waiting NAME; a steward then runs assay inbox resume NAME",
 			"these inboxes load nothing since the restore of a backup: %s", strings.Join(c.waitingInboxes, ", "))

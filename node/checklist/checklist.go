@@ -71,7 +71,7 @@ func (p Platform) table() Step {
 	protected := false
 	for _, t := range p.Tables {
 		_, declared := measure.Of(p.Snap, t)
-		hasResults := declared || measure.CheckStored(p.Snap, t) != nil
+		hasResults := (declared || measure.CheckStored(p.Snap, t) != nil) && t.Cleared == ""
 		isSource := !t.Private && !t.Reference && !catalog.IsComputed(t)
 		if t.Protected {
 			protected = true
@@ -82,7 +82,7 @@ func (p Platform) table() Step {
 	if len(open) > 0 {
 		return Step{
 			Name: "table", What: "patients are not protected in " + strings.Join(open, ", "),
-			Do: "give it a subject, and run ALTER TABLE name SET PROTECTED",
+			Do: "name its patients with ALTER TABLE name SET SUBJECT (column) PER SOURCE",
 		}
 	}
 	return step("table", protected, "patients are protected", "there is no protected table of results",

@@ -53,7 +53,7 @@ func (p *plan) takeSettings(t *restoredTable) {
 			if is[""] != "" {
 				p.noteTable(t.def, Closed, "not published in clear, so other engines do not see it",
 					"assay table publish --in-clear "+t.def.Name)
-			} else if !settings.IsWithheld(t.def) { // otherwise it was not published
+			} else if !settings.IsWithheld(t.def) && lakeview.IsPublished(p.backup, t.then) {
 				p.noteTable(t.def, Closed, "unpublished, so other engines do not see it",
 					"assay table publish "+t.def.Name)
 			}

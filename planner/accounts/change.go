@@ -159,8 +159,13 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 			if n.Revoke || len(p.Columns)+len(p.Sources) > 0 {
 				add(c.warnOfWiderGrant(p, name))
 			}
+		}
+		for _, p := range privileges { // these depend on the statement's other rights
 			if !n.Revoke && p.Right == access.Select {
 				add(c.warnOfSharedLoads(p, name))
+			}
+			if !n.Revoke && p.Right == access.Select && len(p.Columns) == 0 {
+				add(c.nameClosedColumns(p, name))
 			}
 		}
 	}

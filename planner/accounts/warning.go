@@ -19,12 +19,37 @@ func (c *Change) warnOfWiderGrant(p access.Privilege, name string) step {
 			return nil
 		}
 		g, ok := e.Policy().UnlimitedGrant(name, p.Right, t)
-		isLater := func(column string) bool { // than the grant of a protected table, which does not reach it
+		isClosed := func(column string) bool {
 			at := t.Column(column)
-			return at >= 0 && (t.Columns[at].ID >= max(g.Below, t.ProtectedAt) || t.Reveals(t.Columns[at].ID))
+			return at >= 0 && !g.Opens(t, t.Columns[at])
 		}
-		if ok && (!exists || !t.Protected || !slices.ContainsFunc(p.Columns, isLater)) {
+		if ok && (!exists || !slices.ContainsFunc(p.Columns, isClosed)) {
 			c.warn("wider-grant", fmt.Sprintf("%s still has %s, granted to %s", name, g.Grant, g.Grantee))
+		}
+		return nil
+	}
+}
+
+// nameClosedColumns follows a GRANT SELECT without a list of columns.
+func (c *Change) nameClosedColumns(p access.Privilege, name string) step {
+	return func(e *access.Edit) error {
+		t, exists := c.Snapshot.Table(p.Table)
+		grantee, err := e.Policy().ForName(name)
+		if !exists || err != nil || !grantee.Active() {
+			return err
+		}
+
+		hidden := grantee.WithOwnSource("any").Table(t).Hidden
+		var closed []string
+		for _, column := range access.ClosedColumns(c.Snapshot, t) {
+			if hidden[column.ID] {
+				closed = append(closed, column.Name)
+			}
+		}
+		if len(closed) > 0 {
+			c.warn("columns-closed", fmt.Sprintf("these columns of %s stay closed to %s, because they may identify a "+
+				"patient: %s; to open one, run GRANT SELECT (column) ON %s TO name", t.Name, name,
+				strings.Join(closed, ", "), access.HintName(t)))
 		}
 		return nil
 	}

@@ -67,9 +67,6 @@ func TestReadersLoseEachPatientOfARow(t *testing.T) {
 	shared := withColumns("value", schema.CarriedSubject, schema.CarriedSource, secondIdentifier, secondSource)
 	shared.Subject, shared.FromProtected = schema.Subject{Column: 2, Hashes: `["_carried"]`}, true
 
-	unprotected := withColumns("patient")
-	unprotected.Subject = schema.Subject{Column: 1}
-
 	for name, c := range map[string]struct {
 		table        schema.Table
 		reader, want string
@@ -80,7 +77,7 @@ func TestReadersLoseEachPatientOfARow(t *testing.T) {
 			selected, "ada", "patient _carried_subject/_carried_source _carried_subject_2/_carried_source_2",
 		},
 		"the same where hospitals share their numbers": {shared, "ada", "_carried_subject _carried_subject_2"},
-		"a table that is not protected":                {unprotected, "ada", ""},
+		"a table that is not protected":                {withColumns("value"), "ada", ""},
 	} {
 		log := catalogtest.New()
 		store := access.NewStore(log)

@@ -34,6 +34,7 @@ type CreateTable struct {
 	Layout
 	Key       Key
 	Subject   *Subject
+	NoSubject bool // SUBJECT NONE
 	Protected bool
 	Collation string // of the text columns that name none; in lower case
 	Query     Query  // AS SELECT; its columns are added to the declared ones
@@ -75,6 +76,7 @@ type AlterTable struct {
 	OrderBy   []string // nil unless the statement concerns it; empty for UNSET ORDER
 	Reference *bool    // SET or UNSET REFERENCE; nil for neither
 	Subject   *Subject // SET or UNSET SUBJECT; nil for neither
+	NoSubject bool     // SET SUBJECT NONE
 	Protected *bool    // SET or UNSET PROTECTED; nil for neither
 }
 

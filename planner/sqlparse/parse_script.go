@@ -131,6 +131,8 @@ func (p *scriptParser) alter() Statement {
 		if to := p.table(); p.done() {
 			return &RenameTables{From: []TableName{t}, To: []TableName{to}, IfExists: ifExists}
 		}
+	case p.accept("SET SUBJECT NONE"):
+		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, NoSubject: true}
 	case p.accept("SET SUBJECT"):
 		n := &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Subject: p.subject()}
 		if p.accept("PROTECTED") {

@@ -49,6 +49,8 @@ func (p *scriptParser) createWithSubject() (Statement, error) {
 		case s.TypeAt(p.at+1) == '(' && p.accept("SUBJECT"):
 			clause := p.subject()
 			mark = func(n *CreateTable) { n.Subject = clause }
+		case !p.expectsName() && p.accept("SUBJECT NONE"):
+			mark = func(n *CreateTable) { n.NoSubject = true }
 		case !p.expectsName() && p.accept("PROTECTED"):
 			mark = func(n *CreateTable) { n.Protected = true }
 		case p.keyOption(&key):

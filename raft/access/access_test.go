@@ -93,6 +93,10 @@ func TestScopesOnlyNarrow(t *testing.T) {
 	s := access.NewStore(catalogtest.New())
 	update(t, s, create("root", access.Administrator), create("clinic", access.Hospital))
 	labs := &schema.Table{ID: 1, Name: "labs", Columns: []schema.Column{{ID: 1, Name: "crp"}}}
+	update(t, s, func(e *access.Edit) error {
+		e.GrantOwnRows(labs)
+		return nil
+	})
 	for _, c := range []struct {
 		user  string
 		scope access.Scope

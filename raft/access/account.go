@@ -93,5 +93,6 @@ func isFixedIn(grantee string) func(Grant) bool {
 // ComesWithRole reports whether a built-in role has a privilege in every cluster.
 func ComesWithRole(role string, p Privilege) bool {
 	everywhere := p.Table == "" || p.Table == "*"
-	return everywhere && isFixedIn(role)(Grant{Right: p.Right, Sources: p.Sources, OwnSources: p.OwnSources})
+	return everywhere && !hasNominalGrants(role) &&
+		isFixedIn(role)(Grant{Right: p.Right, Sources: p.Sources, OwnSources: p.OwnSources})
 }

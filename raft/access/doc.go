@@ -7,6 +7,9 @@
 // What allows combines only along one chain of roles, and gives one [Part] of a table. What restricts applies to all of
 // a user's parts, except a hospital's own rows. A [TableView] is the union of the parts.
 //
+// Every table starts closed to analysts and hospitals (nominal.go), and one that seems to name patients is granted only
+// once its subject is decided (personal.go). A grant without columns opens the harmless ones (plain_grant.go).
+//
 // A protected table implies rules of its own (protected.go), and a reader's history of a table about people begins
 // where their sight of it last widened (sight.go). The role of a study implies rules too (study.go).
 //

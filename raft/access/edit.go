@@ -26,6 +26,8 @@ type Edit struct {
 
 	tokensOf  []string // IDs of the users whose API tokens end
 	confirmed []string // names of the users whose current password the caller has verified
+
+	keepsSights bool // see EndImplicitRights
 }
 
 // Policy returns the policy with the changes so far, for lookups by name. It needs no right.
@@ -94,6 +96,7 @@ func (e *Edit) CreateUser(u User) error {
 	if _, ok := e.policy.secrets.get(indexSecret); !ok {
 		e.policy.secrets.set(indexSecret, new(rand.Text()))
 	}
+	e.closeForFirstUser()
 	u.ID, u.Grants = rand.Text(), nil
 	return e.storeUser(u, nil)
 }

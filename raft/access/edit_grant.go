@@ -118,7 +118,13 @@ func (e *Edit) Grant(p Privilege, to string) error {
 		return err
 	}
 
-	if len(g.Columns) > 0 && e.definition(g.Table.Name).HasSubject() {
+	g = g.statedTo(to)
+	if err := e.completeSelect(&g, to); err != nil {
+		return err
+	}
+
+	t := e.definition(g.Table.Name)
+	if len(g.Columns) > 0 && t.HasSubject() {
 		e.EnsureMaskKey() // the reader's copies carry pseudonyms
 	}
 
@@ -133,9 +139,18 @@ func (e *Edit) Grant(p Privilege, to string) error {
 	if i := slices.IndexFunc(h.Grants, g.hasShapeOf); i >= 0 {
 		old := &h.Grants[i]
 		old.Columns = append(withoutColumns(old.Columns, g.Columns), g.Columns...)
-		old.Sources, old.Below = union(old.Sources, g.Sources), g.Below
+		old.Sources = union(old.Sources, g.Sources)
+		old.renewPlain(g, t)
+		g = *old
 	} else {
 		h.Grants = append(h.Grants, g)
+	}
+
+	if g.Stated || len(g.Closed) > 0 {
+		e.PutRecords(catalog.Record{Kind: catalog.GrantTermsKind, Name: "used", Body: "true"})
+	}
+	if g.Right == Select && t != nil && !g.OwnSources {
+		e.grantMappingTo(to, t)
 	}
 	return nil
 }
@@ -174,13 +189,19 @@ func (e *Edit) revokeFrom(h *Holdings, p Privilege, from string) error {
 
 	var kept []Grant
 	found, isFixed := false, isFixedIn(from)
+	// Ending a share with the hospitals leaves them their own rows.
+	endsShare := fold(from) == Hospital && g.Right == Select && g.Table.ID != 0 &&
+		slices.ContainsFunc(h.Grants, func(old Grant) bool { return g.includes(old) && !old.OwnSources })
+	if stated := g.statedTo(from); stated.Stated {
+		g = stated
+	}
 	for _, old := range h.Grants {
 		switch {
-		case isFixed(old):
+		case isFixed(old), old.Stated && g.Table.ID != 0, endsShare && old.OwnSources:
 			kept = append(kept, old)
 		case g.includes(old):
 			found = true
-		case old.includes(g) && (old.Table.ID != 0 || g.Table.ID == 0 || !needsName(e.definition(g.Table.Name), g)):
+		case old.includes(g) && e.alsoGives(old, g):
 			return errs.New(errs.Conflict, "wider-grant", "%q holds %s, which cannot be revoked in part", from, old).
 				WithHint("revoke that, then grant what should remain")
 		case g.hasShapeOf(old):
@@ -202,6 +223,11 @@ func (e *Edit) revokeFrom(h *Holdings, p Privilege, from string) error {
 		return errNotGranted(g.String(), from)
 	}
 	return nil
+}
+
+// alsoGives reports whether a wider grant reaches the object of g. One on a whole database may not.
+func (e *Edit) alsoGives(wider, g Grant) bool {
+	return wider.Table.ID != 0 || g.Table.ID == 0 || !e.policy.needsName(e.definition(g.Table.Name), g)
 }
 
 // RevokeAll takes all grants and roles away.
@@ -233,7 +259,7 @@ func (g Grant) includes(other Grant) bool {
 func (g Grant) hasShapeOf(other Grant) bool {
 	return g.Right == other.Right && g.Table == other.Table && g.Database == other.Database &&
 		g.OwnSources == other.OwnSources && (len(g.Columns) > 0) == (len(other.Columns) > 0) &&
-		g.bySource() == other.bySource()
+		g.bySource() == other.bySource() && g.Stated == other.Stated
 }
 
 func withoutColumns(list, drop []Ref) []Ref {
@@ -267,9 +293,6 @@ func (e *Edit) resolve(p Privilege) (g Grant, err error) {
 		return g, err
 	}
 	g.Table, g.Database = Ref{t.ID, t.Name}, t.Database
-	if t.Protected && g.Right == Select && len(p.Columns) == 0 {
-		g.Below = t.NextColumn
-	}
 	for _, name := range p.Columns {
 		c, err := columnRef(t, name)
 		if err != nil {

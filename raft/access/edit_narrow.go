@@ -37,23 +37,22 @@ func originalGrant(role string, g Grant) (Grant, bool) {
 
 // grantToBuiltin handles what is special about a built-in role, and reports whether that was all there is to do.
 func (e *Edit) grantToBuiltin(role *Role, h *Holdings, g Grant) (done bool, err error) {
-	original, ok := originalGrant(role.Name, g)
+	_, ok := originalGrant(role.Name, g)
 	t := e.definition(g.Table.Name)
 	switch {
-	case !ok || g.Database != "" || t != nil && (t.Private || t.Reference && original.OwnSources):
+	case !ok || g.Database != "" || t != nil && t.Private:
 		return false, nil
-	case t != nil && needsName(t, g) && role.Name == Analyst:
+	case hasNominalGrants(role.Name):
+		if g.parts() == 0 {
+			h.restore(g)
+		}
 		return false, nil
-	case g.parts() > 0 && !original.OwnSources && !slices.ContainsFunc(h.Revoked, g.hasTargetOf):
+	case g.parts() > 0 && !slices.ContainsFunc(h.Revoked, g.hasTargetOf):
 		return true, errBuiltin(role) // meant as a restriction, but it would not be one
-	case g.parts() > 0 || g.OwnSources && !original.OwnSources:
+	case g.parts() > 0 || g.OwnSources:
 		return false, nil
 	}
-
-	// GRANT LOAD undoes REVOKE LOAD, rather than let hospitals replace each other's files.
-	// GRANT SELECT shares all rows.
-	shares := g.Right == Select && original.OwnSources && !g.OwnSources
-	return h.restore(g) && !shares, nil
+	return h.restore(g), nil
 }
 
 // narrowBuiltin revokes an original grant of a built-in role for one table. undone says that the same REVOKE has

@@ -29,6 +29,7 @@ func (e *Edit) RemoveGrant(p Privilege, from string) error {
 	}
 
 	g.Columns = columns
+	g.Stated = IsNominal(from, g)
 	if role, ok := e.policy.Role(from); ok && isFixedIn(from)(g) {
 		return errBuiltin(role)
 	}

@@ -69,8 +69,12 @@ type Grant struct {
 	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's SourceAttribute
 	Database   string   `json:"database,omitempty"`    // of the table or tables; empty for assay
 
-	// Below is the NextColumn of a protected table when all of it was granted. Later columns need another grant.
+	// Below is the table's NextColumn when a plain grant was made. A protected table's later columns need another.
 	Below uint32 `json:"below,omitempty"`
+
+	// These need format level 7.
+	Closed []Ref `json:"closed,omitempty"` // the columns that a plain grant does not open; see plain_grant.go
+	Stated bool  `json:"stated,omitempty"` // it is a real grant of the same shape as a nominal one; see nominal.go
 }
 
 func (g Grant) bySource() bool { return g.OwnSources || len(g.Sources) > 0 }

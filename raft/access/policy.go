@@ -24,6 +24,7 @@ type Policy struct {
 	networks    collection[NetworkLimit]
 	secrets     collection[string]
 	studyNotes  studyNotes
+	traces      *traces
 
 	// Indexes. An Edit does not maintain them.
 	usersByID       map[string]*User
@@ -38,7 +39,7 @@ type Policy struct {
 
 func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 	records := snap.Records(recordKind)
-	p := &Policy{epoch: snap.Epoch(), version: records.Version()}
+	p := &Policy{epoch: snap.Epoch(), version: records.Version(), traces: new(traces)}
 	err := errors.Join(
 		p.users.load(records, "user/", &earlier.users),
 		p.roles.load(records, "role/", &earlier.roles),

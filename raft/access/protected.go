@@ -1,7 +1,6 @@
 package access
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -9,17 +8,19 @@ import (
 )
 
 // A protected table implies rules; it stores none. Those who keep it, which are its managers and the senders of its
-// rows, read it like any other. Everybody else needs a grant that names it, and gets the columns that it had then,
+// rows, read it like any other. Everybody else needs a grant that names it, and gets the columns that this opens,
 // pseudonyms for its subject, and nobody who has opted out.
 
 const notOptedOut = "`_subject` NOT IN TABLE " + schema.OptOutTable
 
 // needsName reports whether a grant on a whole database would not give what g does.
-func needsName(t *schema.Table, g Grant) bool { return t.Private || t.IsClosed() && g.Right == Select }
+func (p *Policy) needsName(t *schema.Table, g Grant) bool {
+	return t.Private || g.Right == Select && p.isClosed(t)
+}
 
 // mayKeep reports whether a SELECT on a whole database can belong to a part that keeps a closed table.
 func (r *Rights) mayKeep(g HeldGrant, t *schema.Table) bool {
-	return g.Grantee == Steward || kindOf(g) == hospitalSources || r.granted(Manage, t).all ||
+	return kindOf(g) == hospitalSources || r.granted(Manage, t).all ||
 		g.bySource() && r.granted(Load, t).isAny()
 }
 
@@ -44,21 +45,6 @@ func (b *partBuilder) sendsRows() bool {
 		}
 	}
 	return true
-}
-
-// columnsKnownTo returns the columns that a protected table had when all of it was granted, or nil if it has no others.
-func (b *partBuilder) columnsKnownTo(g Grant) (known []Ref) {
-	below, first := max(g.Below, b.current().ProtectedAt), b.current().FirstIDs()
-	all := slices.Concat(b.table.Columns, schema.VirtualColumns())
-	for _, c := range all {
-		if c.ID >= schema.VirtualSourceID || cmp.Or(first[c.ID], c.ID) < below && !b.current().Reveals(c.ID) {
-			known = append(known, Ref{c.ID, c.Name})
-		}
-	}
-	if len(known) == len(all) {
-		return nil
-	}
-	return known
 }
 
 // applyProtection follows the stored rules.

@@ -32,7 +32,9 @@ type HeldGrant struct {
 	*Grant
 	Grantee string
 
-	revoked []Grant // from the grantee
+	revoked   []Grant // from the grantee
+	ownedOnly bool    // of the tables that it is on, it reaches only those that the user owns
+	derived   bool    // it is not stored, but follows from the right to create tables
 }
 
 // For returns the rights of a principal.
@@ -112,7 +114,15 @@ func (r *Rights) activate(roles ...string) {
 func (r *Rights) addGrants(grantee string, h *Holdings) {
 	r.grants = slices.Grow(r.grants, len(h.Grants))
 	for i := range h.Grants {
-		r.grants = append(r.grants, HeldGrant{&h.Grants[i], grantee, h.Revoked})
+		g := &h.Grants[i]
+		r.grants = append(r.grants,
+			HeldGrant{Grant: g, Grantee: grantee, revoked: h.Revoked, ownedOnly: IsNominal(grantee, *g)})
+
+		createsTables := g.Right == Manage && g.Table.ID == 0 && grantee != Steward && grantee != Administrator
+		if createsTables && r.policy.StudyOf(g.Database) == nil {
+			reads := &Grant{Right: Select, Database: g.Database}
+			r.grants = append(r.grants, HeldGrant{Grant: reads, Grantee: grantee, ownedOnly: true, derived: true})
+		}
 	}
 }
 
@@ -196,16 +206,16 @@ func (r *Rights) reachOf(g *Grant) reach {
 func (r *Rights) reaches(g HeldGrant, t *schema.Table) bool {
 	switch {
 	case t == nil:
-		return g.appliesTo(t)
+		return g.appliesTo(t) && !g.derived
 	case g.Grantee == Administrator && g.appliesTo(nil):
 		return true
 	case !g.appliesTo(t) || t.Reference && g.OwnSources && (g.Right == Load || g.Table.ID == 0):
 		return false
 	case g.Table.ID != 0:
 		return true
-	case t.Private && (t.Owner == "" || r.user == nil || t.Owner != r.user.ID):
+	case (t.Private || g.ownedOnly) && !r.owns(t):
 		return false
-	case t.IsClosed() && g.Right == Select && !r.mayKeep(g, t):
+	case g.Right == Select && g.Grantee != Steward && r.policy.isClosed(t) && !r.mayKeep(g, t):
 		return false
 	}
 	return !slices.ContainsFunc(g.revoked, Grant{Right: g.Right, Table: Ref{t.ID, t.Name}}.hasTargetOf)
@@ -367,7 +377,7 @@ func (r *Rights) Grants(tables []*schema.Table) (all []Grant) {
 			continue
 		}
 		g.Sources, g.OwnSources = c.sources, !c.isAny()
-		if g.Table.ID == 0 && len(scope.Tables) == 0 {
+		if g.Table.ID == 0 && len(scope.Tables) == 0 && !held.ownedOnly {
 			all = append(all, g)
 			continue
 		}
@@ -404,7 +414,7 @@ func (p *Policy) UnlimitedGrant(name string, right Right, t *schema.Table) (Held
 	}
 
 	for _, g := range r.grants {
-		if g.Right == right && r.reaches(g, t) && len(g.Columns) == 0 && !g.bySource() {
+		if g.Right == right && !g.ownedOnly && r.reaches(g, t) && len(g.Columns) == 0 && !g.bySource() {
 			return g, true
 		}
 	}

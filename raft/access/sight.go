@@ -89,7 +89,7 @@ func widenings(snap *catalog.Snapshot, userID string) map[uint32]moment {
 
 // appendSights notes whose sight the edit widens.
 func (e *Edit) appendSights(cmd *catalog.WriteRecords) {
-	if !appendBaseline(cmd, e.snap) {
+	if !appendBaseline(cmd, e.snap) || e.keepsSights {
 		return
 	}
 	before, after := e.actor.policy, e.policy.WithRulesOf(&e.policy)

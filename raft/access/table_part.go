@@ -156,8 +156,9 @@ func (b *viewBuilder) partBuilders(c chain) (list []*partBuilder) {
 		}
 		next := &partBuilder{b, c, grantKind(kind), selects, manages, Part{Through: c[min(1, len(c)-1)].name}}
 		next.manages = manages && next.kind != studyRows
-		if b.current().IsClosed() && !next.keepsTable() {
-			next.selects = slices.DeleteFunc(selects, func(g HeldGrant) bool { return g.Table.ID == 0 })
+		isOnDatabase := func(g HeldGrant) bool { return g.Table.ID == 0 }
+		if slices.ContainsFunc(selects, isOnDatabase) && !next.keepsTable() && b.policy.isClosed(b.current()) {
+			next.selects = slices.DeleteFunc(selects, isOnDatabase)
 		}
 		if len(next.selects) > 0 {
 			list = append(list, next)
@@ -201,8 +202,8 @@ func (b *partBuilder) applyGrants() {
 	for _, held := range b.selects {
 		if g, ok := held.Current(b.table); ok {
 			granting.sources = union(granting.sources, b.reachOf(held.Grant).sources)
-			if len(g.Columns) == 0 && b.current().Protected && !b.keepsTable() {
-				g.Columns = b.columnsKnownTo(g)
+			if len(g.Columns) == 0 && !b.keepsTable() {
+				g.Columns = b.columnsOfPlain(g)
 			}
 			allColumns = allColumns || len(g.Columns) == 0
 			for _, c := range g.Columns {
@@ -269,7 +270,7 @@ func (b *partBuilder) isExceptedBy(name string) bool {
 // a role that reads the table, but not by one that exists only to restrict.
 func (b *partBuilder) isRestrictedBy(role string) bool {
 	named := b.isNamedIn([]string{role}) || b.wasNamedIn(role)
-	return named && (b.kind > ownSources || !b.policy.RoleHolds(role, Select, b.current()))
+	return named && (b.kind > ownSources || !hasNominalGrants(role) && !b.policy.RoleHolds(role, Select, b.current()))
 }
 
 // RoleHolds reports whether a role by itself holds a right on a table.

@@ -11,7 +11,8 @@ import (
 )
 
 func (c *PutTable) apply(s *state) (Result, error) {
-	if old, ok := s.tables.byName(c.Table.Name, s.index); ok {
+	old, exists := s.tables.byName(c.Table.Name, s.index)
+	if exists && !onlyClears(old.def, &c.Table) {
 		if err := old.def.CheckNotAttached("its definition follows from them and cannot be changed"); err != nil {
 			return Result{}, err
 		}
@@ -19,7 +20,7 @@ func (c *PutTable) apply(s *state) (Result, error) {
 			return Result{}, err
 		}
 	}
-	if c.Table.IsAttached() {
+	if c.Table.IsAttached() && (!exists || !onlyClears(old.def, &c.Table)) {
 		return Result{}, errs.New(errs.Invalid, "bad-attachment", "table %q cannot be attached without its files",
 			c.Table.Name)
 	}
@@ -38,6 +39,15 @@ func (c *PutTable) apply(s *state) (Result, error) {
 		s.noteTime(c.At)
 	}
 	return Result{Table: def}, nil
+}
+
+// onlyClears reports whether a definition differs from the present one in Cleared alone. That says nothing about the
+// files, so an attached table takes it too.
+func onlyClears(old, next *schema.Table) bool {
+	rest := next.Traits
+	rest.Cleared = old.Cleared
+	return next.Cleared != old.Cleared && rest == old.Traits && next.Attached == old.Attached &&
+		slices.Equal(next.Columns, old.Columns) && slices.Equal(next.PartitionBy, old.PartitionBy)
 }
 
 // define completes a definition, as a new table if expect is 0 and otherwise as the next version of the named table.

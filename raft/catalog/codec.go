@@ -54,6 +54,9 @@ func Encode(c Command) []byte {
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
 	stored := storedDefinition(c)
+	if stored != nil && stored.Cleared != "" {
+		return byte(LevelSeven.CommandVersion())
+	}
 	if stored != nil && (stored.Provenance != schema.Provenance{}) {
 		return byte(LevelSix.CommandVersion())
 	}

@@ -108,6 +108,7 @@ const (
 	SignInKind          = "sign-in"
 	SignInRulesKind     = "sign-in-rules"
 	NotifiedKind        = "notified"
+	GrantTermsKind      = "grant-terms"
 	// DefinitionPrefix starts the name of each kind of the class Definition.
 	DefinitionPrefix = "definition/"
 )
@@ -188,6 +189,7 @@ var kinds = []Kind{
 	{Name: ExtractKind, Class: State, Level: LevelKinds},
 	{Name: LostKind, Class: State, Level: LevelUsers},
 	{Name: DrillKind, Class: State, Level: LevelKinds},
+	{Name: GrantTermsKind, Class: State, Level: LevelSeven}, // goes with each grant that 0.6 cannot decode
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},

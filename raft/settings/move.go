@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
@@ -94,6 +95,10 @@ func (m *Move) Losses(snap *catalog.Snapshot) []string {
 func (m *Move) plan(snap *catalog.Snapshot) (put []catalog.Document, lost []string) {
 	if m.replaces() && IsUnpublished(snap, m.From.ID) {
 		put = append(put, Unpublished(m.To.ID))
+	}
+	if _, hasUsers := access.ClosingOf(snap); hasUsers && m.replaces() && IsPublished(snap, m.From) &&
+		!IsDisclosed(snap, m.From) {
+		lost = append(lost, "its publication for other engines")
 	}
 	for _, kind := range catalog.SettingKinds() {
 		for _, old := range snap.Documents(kind, m.From.ID) {

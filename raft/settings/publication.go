@@ -2,7 +2,9 @@ package settings
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -25,7 +27,27 @@ func IsWithheld(t *schema.Table) bool {
 
 // IsPublished reports whether a table belongs in the Iceberg view.
 func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
-	return !IsUnpublished(snap, t.ID) && !t.IsAttached() && !IsWithheld(t) || IsDisclosed(snap, t)
+	if IsUnpublished(snap, t.ID) || t.IsAttached() || IsWithheld(t) {
+		return IsDisclosed(snap, t)
+	}
+
+	_, hasUsers := access.ClosingOf(snap)
+	return !hasUsers || !AwaitsChoice(snap, t.ID) && !access.AwaitsSubject(t)
+}
+
+// AwaitsChoice reports whether a table has started unpublished, and lacks its Choice.
+func AwaitsChoice(snap *catalog.Snapshot, table uint32) bool {
+	closing, hasUsers := access.ClosingOf(snap)
+	_, isChosen := snap.Document(catalog.PublicationKind, table, choiceName)
+	return hasUsers && !isChosen && !slices.Contains(closing.Published, table)
+}
+
+const choiceName = "chosen"
+
+// Choice returns the document that a new table needs for the Iceberg view, once there are users. It has a name, since
+// release 0.6 takes every document without one for Unpublished.
+func Choice(table uint32) catalog.Document {
+	return catalog.Document{Kind: catalog.PublicationKind, Table: table, Name: choiceName, Body: `{"published":true}`}
 }
 
 // Disclosure returns the document that publishes a protected table in clear. It names the table, so that on any other
@@ -48,6 +70,9 @@ func HoldsOthersRows(t *schema.Table) bool {
 }
 
 func rewritePublication(m *rewriting, body object) (lost []string) {
+	if m.replaces() && string(body["published"]) == "true" { // Move.plan reports the loss
+		clear(body)
+	}
 	if _, disclosed := body[catalog.DisclosedMember]; !disclosed || !m.replaces() {
 		return nil
 	}

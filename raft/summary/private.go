@@ -23,7 +23,7 @@ func WithPrivacy(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table)
 
 	protected := func(in Input) bool {
 		source, ok := snap.LastDefinition(in.ID)
-		return ok && policy.Protects(source)
+		return ok && (policy.Protects(source) || policy.HasUsers() && policy.AwaitsSubject(source))
 	}
 	for _, view := range upstream(snap, []Input{{ID: t.ID}}) {
 		if state, err := Load(snap, view); err != nil || slices.ContainsFunc(state.Inputs, protected) {

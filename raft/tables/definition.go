@@ -41,6 +41,7 @@ type Definition struct {
 
 	Key           *Key
 	Subject       *Subject
+	NoSubject     bool // see SetNoSubject
 	Protected     *bool
 	Administrator bool // the author may replace a subject, and end protection
 
@@ -97,6 +98,11 @@ func (d *Definition) Apply(t *schema.Table) error {
 	}
 	if d.Reference != nil {
 		t.Reference = *d.Reference
+	}
+	if d.NoSubject {
+		if err := SetNoSubject(t); err != nil {
+			return err
+		}
 	}
 	t.Codec = cmp.Or(d.Codec, t.Codec)
 	return t.Validate()

@@ -3,6 +3,7 @@ package tables
 import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // Subject is a schema.Subject with names in place of column IDs. The zero value means none.
@@ -51,11 +52,24 @@ func SetSubject(t *schema.Table, s Subject, administrator bool) error {
 		e.MySQL = 1142
 		return e
 	}
-	if t.Protected && t.HasSubject() && next.Column != t.Subject.Column {
+	if t.Protected && t.HasSubject() && next.Column != 0 && next.Column != t.Subject.Column {
 		return errs.New(errs.Conflict, "table-protected", "table %q is protected, and its readers would see the "+
-			"present subject in clear", t.Name).WithHint("revoke their grants, and run ALTER TABLE ... UNSET PROTECTED")
+			"present subject in clear", t.Name).WithHint("revoke their grants, and run ALTER TABLE ... UNSET SUBJECT")
 	}
 	t.Subject = next.WithHashLabels(s.Hashes...)
+	if t.HasSubject() {
+		t.Cleared = ""
+	}
+	return nil
+}
+
+// SetNoSubject records that the present columns of a table name no patients, whatever they are called.
+func SetNoSubject(t *schema.Table) error {
+	if t.HasSubject() {
+		return errs.New(errs.Conflict, "subject-fixed", "table %q has a subject", t.Name).
+			WithHint("if that is wrong, an administrator first runs ALTER TABLE ... UNSET SUBJECT")
+	}
+	t.ClearColumns(word.PersonalColumns(t, word.TraceOf)...)
 	return nil
 }
 

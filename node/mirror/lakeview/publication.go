@@ -3,6 +3,7 @@ package lakeview
 import (
 	"context"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/raft/summary"
@@ -11,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// PublicationKind is the kind of the document that a table has while it is not published.
+// PublicationKind is the kind of the documents that say whether a table is published.
 const PublicationKind = catalog.PublicationKind
 
 // IsPublished reports whether a table belongs in the view.
@@ -29,18 +30,30 @@ func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, publ
 	if err := CheckPublishable(t); err != nil || IsPublished(cat.Snapshot(), t) == published {
 		return err
 	}
-	if published {
-		if settings.IsWithheld(t) {
-			return errProtected(t)
-		}
-		err := tables.DeleteDocument(ctx, cat, PublicationKind, t.ID, "")
-		if e := errs.As(err); e != nil && e.Code == "unknown-"+PublicationKind { // another request came first
-			return nil
-		}
-		return err
+	if !published {
+		return tables.PutDocument(ctx, cat, settings.Unpublished(t.ID))
+	}
+	if settings.IsWithheld(t) {
+		return errProtected(t)
 	}
 
-	return tables.PutDocument(ctx, cat, settings.Unpublished(t.ID))
+	snap := cat.Snapshot()
+	if _, hasUsers := access.ClosingOf(snap); hasUsers && access.AwaitsSubject(t) {
+		return access.ErrAwaitsSubject(t)
+	}
+	if settings.AwaitsChoice(snap, t.ID) {
+		if err := tables.PutDocument(ctx, cat, settings.Choice(t.ID)); err != nil {
+			return err
+		}
+	}
+	if !settings.IsUnpublished(snap, t.ID) {
+		return nil
+	}
+	err := tables.DeleteDocument(ctx, cat, PublicationKind, t.ID, "")
+	if e := errs.As(err); e != nil && e.Code == "unknown-"+PublicationKind { // another request came first
+		return nil
+	}
+	return err
 }
 
 // Disclose publishes a protected table in clear. The caller must have checked the right to that.

@@ -63,7 +63,8 @@ func (c Caller) target(name string) (*schema.Table, error) {
 		return nil, nil
 	}
 	return nil, access.ConcealIf(access.IsConcealed(err),
-		errUnknownTable(name).WithHint("check the name; creating a table needs the MANAGE right"))
+		errUnknownTable(name).WithHint("check the name; a table takes files only from those who are granted LOAD "+
+			"on it, and creating one needs the MANAGE right"))
 }
 
 // Load checks a delivery for a source. If it amends another one, the source may be left to that.

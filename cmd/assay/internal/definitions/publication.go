@@ -8,10 +8,13 @@ import (
 	"github.com/assaydb/assay/http/client"
 )
 
-// publication says whether a table is in the Iceberg view. Tables are by default, so only the exceptions are exported.
+// publication says whether a table is in the Iceberg view. Only the exceptions are exported: tables start published
+// only where there are no users.
 type publication struct {
 	ofTable
 	Published bool `json:"published"`
+
+	byDefault bool
 }
 
 func readPublications(ctx context.Context, c *cluster, into set) error {
@@ -21,7 +24,8 @@ func readPublications(ctx context.Context, c *cluster, into set) error {
 		return err
 	})
 	for _, p := range all { // a file neither starts nor ends a publication in clear, unless it says "published: false"
-		into.add(&publication{ofTable{p.Table}, p.Published}).implied = p.Published || p.Withheld
+		o := into.add(&publication{ofTable{p.Table}, p.Published, p.ByDefault})
+		o.implied = p.Published == p.ByDefault || p.Withheld
 	}
 	return err
 }
@@ -33,5 +37,5 @@ func (p *publication) put(ctx context.Context, c *cluster, _ definition) error {
 }
 
 func (p *publication) drop(ctx context.Context, c *cluster) error {
-	return c.put(ctx, p.path("publication"), api.PublicationChange{Published: new(true)})
+	return c.put(ctx, p.path("publication"), api.PublicationChange{Published: &p.byDefault})
 }

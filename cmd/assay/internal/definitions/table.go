@@ -38,6 +38,7 @@ type table struct {
 	SortBy      []string     `json:"sort_by,omitempty"`
 	Key         *api.Key     `json:"key,omitempty"`
 	Subject     *api.Subject `json:"subject,omitempty"`
+	NoSubject   bool         `json:"no_subject,omitempty"`
 	Protected   bool         `json:"protected,omitempty"`
 	Codec       schema.Codec `json:"codec,omitempty"`
 	Policy      api.Policy   `json:"policy,omitzero"`
@@ -75,7 +76,7 @@ func readTables(ctx context.Context, c *cluster, into set) error {
 				Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
 				Policy: *t.Policy, Inferred: t.Inferred, Reference: t.Reference != nil && *t.Reference,
 				Private: t.Private, Owner: owner, Subject: t.Subject, deliveries: t.Deliveries,
-				Protected: t.Protected != nil && *t.Protected, Key: t.Key,
+				Protected: t.Protected != nil && *t.Protected, Key: t.Key, NoSubject: t.NoSubject,
 			}).implied = t.OptOutList // it comes with the first protected table
 		}
 		if err := readTableSettings(ctx, c, t.Name, into); err != nil {
@@ -105,7 +106,7 @@ func (t *table) check(_ context.Context, _ *cluster, old definition) error {
 	if was, ok := old.(*table); ok && was.Key != nil && t.Key == nil { // or results would count twice again
 		return errors.New("the table has a key; add it to the file, or run ALTER TABLE ... DROP PRIMARY KEY")
 	}
-	if was, ok := old.(*table); ok && was.Protected && !t.Protected {
+	if was, ok := old.(*table); ok && was.Protected && !t.Protected && t.Subject == nil {
 		return errors.New("the table is protected; add that to the file, or run ALTER TABLE ... UNSET PROTECTED")
 	}
 	return nil
@@ -147,6 +148,9 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 	}
 	if t.Subject != nil {
 		body["subject"] = t.Subject
+	}
+	if t.NoSubject {
+		body["no_subject"] = true
 	}
 	if t.Protected {
 		body["protected"] = true
@@ -221,6 +225,7 @@ type attachedTable struct {
 	Format   string  `json:"format,omitempty"`
 	Columns  columns `json:"columns"`
 
+	NoSubject      bool                   `json:"no_subject,omitempty"`
 	AddColumns     bool                   `json:"add_columns,omitempty"` // attach unlisted columns too
 	Exclude        []string               `json:"exclude,omitempty"`
 	TimeZone       string                 `json:"time_zone,omitempty"`
@@ -231,6 +236,7 @@ type attachedTable struct {
 
 func attachedTableOf(t *api.Table) *attachedTable {
 	out := &attachedTable{Name: t.Name, Location: t.Attached.Location, Format: t.Attached.Format, Columns: t.Columns}
+	out.NoSubject = t.NoSubject
 	if t.Holds != nil && t.Holds.Options != nil {
 		o := t.Holds.Options
 		out.AddColumns, out.Exclude = len(o.Columns) == 0, o.Exclude
@@ -258,12 +264,15 @@ func (t *attachedTable) put(ctx context.Context, c *cluster, old definition) err
 			request.Columns = append(request.Columns, column.Name)
 		}
 	}
-	return c.post(ctx, route("tables", t.Name, "attach"), request)
+	if err := c.post(ctx, route("tables", t.Name, "attach"), request); err != nil || !t.NoSubject {
+		return err
+	}
+	return c.runOn(ctx, "ALTER TABLE", t.Name, "SET SUBJECT NONE")
 }
 
 // rehearse makes an ordinary table that views and rules can name.
 func (t *attachedTable) rehearse(ctx context.Context, c *cluster, old definition) error {
-	standIn := &table{Name: t.Name, Columns: t.Columns}
+	standIn := &table{Name: t.Name, Columns: t.Columns, NoSubject: t.NoSubject}
 	var existing api.Table
 	var was definition
 	if c.get(ctx, route("tables", t.Name), &existing) == nil {

@@ -31,7 +31,10 @@ func (t *Tour) share(ctx context.Context) error {
 		"tables": []object{{"table": "labs", "columns": []string{"sex", "age", "value"}}},
 	}
 	grant := object{"grantee": "analyst", "right": "select", "table": "labs"}
-	names := object{"grantee": researcher, "right": "select", "table": "tests"}
+	names := func(to string) object { return object{"grantee": to, "right": "select", "table": "tests"} }
+	ownRows := func(right string) object {
+		return object{"grantee": "hospital", "right": right, "table": "labs", "own_sources": true}
+	}
 	testsEntry := object{"comment": "The names of the tests.", "open": true}
 	entry := object{"comment": "One row for each laboratory result. All are made up.", "open": true, "columns": object{
 		"patient_id": "The patient's number at the hospital", "collected_at": "When the sample was taken",
@@ -43,7 +46,10 @@ func (t *Tour) share(ctx context.Context) error {
 		body               any
 	}{
 		{administrator, http.MethodPost, "/v1/grants", grant},
-		{administrator, http.MethodPost, "/v1/grants", names},
+		{administrator, http.MethodPost, "/v1/grants", names("analyst")},
+		{administrator, http.MethodPost, "/v1/grants", names(researcher)},
+		{administrator, http.MethodPost, "/v1/grants", ownRows("select")},
+		{administrator, http.MethodPost, "/v1/grants", ownRows("load")},
 		{steward, http.MethodPut, labsPath + "/dictionary", entry},
 		{steward, http.MethodPut, "/v1/tables/tests/dictionary", testsEntry},
 		{researcher, http.MethodPut, "/v1/cohorts/anemia", cohort},

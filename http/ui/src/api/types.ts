@@ -79,6 +79,12 @@ export interface Table {
   mapping_empty?: boolean;
   subject?: { column?: string; per_source?: boolean };
   protected?: boolean;
+  /** Somebody has said that it is not about patients. */
+  no_subject?: boolean;
+  /** They seem to name patients, and the table has no subject. */
+  personal_columns?: string[];
+  /** A grant without a list of columns leaves them closed. */
+  closed_columns?: string[];
   opt_out_list?: boolean;
   sort_by?: string[];
   key?: { columns: string[]; withdrawn?: { column: string; values: string[] }; reach?: number };

@@ -301,8 +301,8 @@ function Roles({ plan, change }: Editing) {
 function Safeguards({ plan, change }: Editing) {
   return (
     <div>
-      {(!plan.reference || plan.patient) && (
-        <Checkbox label={setupText.protect} on={!plan.unprotected} onChange={(on) => change({ unprotected: !on })} />
+      {(plan.unprotected || (!plan.reference && !plan.patient)) && (
+        <Checkbox label={setupText.impersonal} on={plan.unprotected} onChange={(on) => change({ unprotected: on })} />
       )}
       {!plan.reference && (
         <Checkbox label={setupText.hold} on={!plan.load_doubtful} onChange={(on) => change({ load_doubtful: !on })} />

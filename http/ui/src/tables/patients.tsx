@@ -12,21 +12,15 @@ import { setupText } from "../text/setup";
 import { Checkbox, Confirm, EditForm, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { putSettings } from "./checks";
-import { ROLES } from "./roles";
-
-/** No list has all names of what identifies a person, so only the result and these columns are ticked. */
-const HARMLESS =
-  /^(sex|gender|geschlecht|age|alter|setting|(abnormal|result)?[ _]?(flag|status)|method|material|loinc([ _]?code)?|(specimen|sample)[ _]?type)$/i;
-
-const isHarmless = ({ measure }: Table, column: string) =>
-  HARMLESS.test(column) || ROLES.some(({ role }) => measure?.[role] === column);
 
 export function Patients({ table, reload }: { table: Table; reload(): void }) {
-  const save = ({ column, shared, protect }: Values, version: Version<Table>) =>
+  const save = ({ column, shared, impersonal }: Values, version: Version<Table>) =>
     putSettings(version, {
       subject: column ? { ...version.stored.subject, column, per_source: !shared } : {},
-      protected: !!protect,
+      no_subject: !column && !!impersonal,
     }).then(reload);
+
+  const personal = table.personal_columns;
 
   return (
     <>
@@ -39,11 +33,11 @@ export function Patients({ table, reload }: { table: Table; reload(): void }) {
                 {t.shell.exposure}
               </a>
             )}
-            {table.protected && can("administer") && me.value.method !== "open" && <LetAnalystsIn table={table} />}
+            {!personal && can("administer") && me.value.method !== "open" && <LetAnalystsIn table={table} />}
           </>
         }
       >
-        <p>{table.protected ? setupText.readersNote : setupText.unprotected}</p>
+        <p>{personal ? setupText.undecided(personal) : setupText.readersNote}</p>
       </Card>
       <Card title={setupText.patients}>
         <EditForm<Table>
@@ -52,7 +46,7 @@ export function Patients({ table, reload }: { table: Table; reload(): void }) {
           path={v1`/tables/${table.name}`}
           save={save}
         >
-          {({ subject, columns, protected: on }) => (
+          {({ subject, columns, no_subject, personal_columns }) => (
             <>
               <Select
                 name="column"
@@ -61,7 +55,9 @@ export function Patients({ table, reload }: { table: Table; reload(): void }) {
                 choices={[["", measure.none], ...withoutCompanions(columns).map(({ name }) => name)]}
               />
               <div>
-                <Checkbox name="protect" label={setupText.protect} on={on} />
+                {(no_subject || personal_columns) && (
+                  <Checkbox name="impersonal" label={setupText.impersonal} on={no_subject} />
+                )}
                 <Checkbox name="shared" label={setupText.sharedNumbers} on={subject && !subject.per_source} />
               </div>
             </>
@@ -77,20 +73,22 @@ export function LetAnalystsIn({ table, done }: { table: Table; done?(): void }) 
   const others = withoutCompanions(table.columns)
     .map(({ name }) => name)
     .filter((name) => name !== patient);
+  const opensPlainly = (name: string) => !table.closed_columns?.includes(name);
   async function grant(values: Values) {
     const ticked = others.filter((_, i) => values[i]);
     if (!ticked.length) throw new Error(setupText.noColumns);
-    const columns = ticked.length < others.length ? [patient, ...ticked, "_source", "_period"] : undefined;
+    const isPlain = others.every((name) => ticked.includes(name) === opensPlainly(name));
+    const columns = isPlain ? undefined : [...(patient ? [patient] : []), ...ticked, "_source", "_period"];
     await call("POST", v1`/grants`, { body: { grantee: "analyst", right: "select", table: table.name, columns } });
     notify(setupText.granted);
     done?.();
   }
   return (
     <Confirm primary verb={setupText.letIn} run={grant}>
-      <p>{setupText.letInNote}</p>
+      <p>{patient ? setupText.letInNote : setupText.letInPlain}</p>
       <div>
         {others.map((name, i) => (
-          <Checkbox name={String(i)} label={name} on={isHarmless(table, name)} />
+          <Checkbox name={String(i)} label={name} on={opensPlainly(name)} />
         ))}
       </div>
     </Confirm>

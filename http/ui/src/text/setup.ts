@@ -4,7 +4,7 @@ export const setupText = {
   roles: "What the columns mean",
   patient: "Patient number",
   sharedNumbers: "A patient has the same number at all hospitals",
-  protect: "Protect patients: readers need permission, get pseudonyms, and never see those who opted out",
+  impersonal: "This table is not about patients",
   hold: "Hold doubtful files until a steward approves them",
   key: (n: number) => (n ? `Key, part ${n + 1}` : "Key of a result"),
   keyNote:
@@ -34,12 +34,15 @@ export const setupText = {
 
   patients: "Patients",
   readers: "Who may read it",
-  readersNote: "Hospitals read their own rows, and stewards all. An administrator must let anybody else in.",
-  unprotected: "This table is not protected. Whoever may read its database reads it, unless a rule says otherwise.",
+  readersNote:
+    "Stewards and administrators read it. If it was set up from a sample, hospitals read their own rows. An administrator must let anybody else in.",
+  undecided: (columns: string[]) =>
+    `It seems to name patients in ${columns.join(", ")}. Before anybody can be let in, choose the patient's column below, or say that it has none.`,
   closedTables: "Tables that analysts cannot read yet",
   letIn: "Let analysts read it",
   letInNote:
     "They get pseudonyms for the patients, and these columns as they are. Tick nothing that can identify a person, such as a case number or a comment.",
+  letInPlain: "They get these columns as they are.",
   noColumns: "Tick at least one column.",
   granted: "Analysts can now read the table.",
 

@@ -53,6 +53,7 @@ async function setUp() {
       `CREATE USER ${user} IDENTIFIED BY '${PASSWORD}' ${role}`,
     );
   await send("root", "POST", "/sql", "GRANT SELECT (ward) ON wards TO mo");
+  await send("root", "POST", "/sql", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital");
 
   const tables = [{ table: "cultures", columns: ["taken", "organism", "antibiotic", "outcome"] }];
   for (const [name, title, hospital, members] of [

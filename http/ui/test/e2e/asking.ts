@@ -63,7 +63,7 @@ const monthsAgo = (time: string) => `PERIOD_DIFF(DATE_FORMAT(NOW(), '%Y%m'), DAT
 story("a table of results is prepared for questions", null, async () => {
   await api("POST", "/users", { name: "asker", roles: ["analyst"], password: PASSWORD }, 1);
   await sql(`CREATE TABLE panels (patient TEXT, taken TIMESTAMP, test TEXT, value DECIMAL(6,1), unit TEXT,
-    low DECIMAL(6,1), high DECIMAL(6,1))`);
+    low DECIMAL(6,1), high DECIMAL(6,1)) SUBJECT NONE`);
   for (const [hospital, back] of [0, 1].flatMap((hospital) => [0, 1, 5, 23, 24].map((back) => [hospital, back]))) {
     await api("PUT", `/tables/panels/load?source=H${hospital}&period=${month(back)}`, panelFile(hospital, back), 1);
   }

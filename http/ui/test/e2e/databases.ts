@@ -26,7 +26,7 @@ story("a member brings a code list and asks about it", "researcher", async (p) =
   await p.drop("codes.csv", "code,weight\nGLU,1\nCRP,2\nHIV,3\n");
   await p.click("Create table");
   await p.see("No column is chosen as the patient's");
-  await p.page.getByLabel(/^Protect patients/).uncheck();
+  await p.page.getByLabel("This table is not about patients").check();
   await p.click("Create table");
   await p.click(/^Load /);
   await eventually("the rows", async () => (await scalar("SELECT COUNT(*) FROM `study-a`.codes")) === 3);

@@ -11,7 +11,8 @@ story("a template renames, omits and accepts odd cells", "root", async (p) => {
   await p.choose("Dates", "DD/MM/YYYY");
   await p.choose("Store by month of (speeds up large tables)", "Tag");
   await p.fill({ "Table name": "odd", "Name: Wert": "crp", "Name: Tag": "taken on", "Name: Notiz": "" });
-  for (const box of [/^Protect patients/, /^Hold doubtful/]) await p.page.getByLabel(box).uncheck();
+  await p.page.getByLabel("This table is not about patients").check();
+  await p.page.getByLabel(/^Hold doubtful/).uncheck();
   await p.click("Create table");
 
   await p.fill({ Hospital: "Lakeview" });

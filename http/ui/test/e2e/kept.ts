@@ -47,6 +47,7 @@ story("a card says its question in words, and is changed in Ask", null, async (p
   for (const name of ["keeper", "onlooker"])
     await call("POST", "/users", { name, roles: ["analyst"], password: PASSWORD });
   await call("POST", "/sql", "CREATE TABLE readings (patient TEXT, ward TEXT, level INT) SUBJECT (patient)");
+  await call("POST", "/sql", "GRANT SELECT (patient, ward, level, _source, _period) ON readings TO analyst");
   await call("PUT", "/tables/readings/load?source=H1&period=2025-01", FILE);
   await p.visit();
   await p.signIn("keeper");

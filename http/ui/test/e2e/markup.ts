@@ -29,7 +29,8 @@ story("markup in files and table settings stays text", "root", async (p) => {
   await p.drop("notes.csv", `${MARKUP},n\n${MARKUP},1\nb,2\n`);
   await p.field("Table name").waitFor();
   await misread(p);
-  for (const box of [/^Protect patients/, /^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
+  await p.page.getByLabel("This table is not about patients").check();
+  for (const box of [/^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
   await p.fill({ "Table name": TABLE, "Name: n": MARKUP, "Unit: n": MARKUP });
   await p.click("Create table");
   await p.page.getByRole("alert").getByText(MARKUP).waitFor(); // two columns of that name

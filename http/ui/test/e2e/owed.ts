@@ -47,6 +47,7 @@ story("a clerk sees what is owed, declares a month empty, changes the contacts a
   headers.Authorization = `Basic ${btoa(`root:${PASSWORD}`)}`;
   const clerk = { name: "mary", password: PASSWORD, roles: ["hospital"], attributes: { source: ["H1"] } };
   await send("POST", "/users", clerk);
+  await send("POST", "/sql", "GRANT SELECT, LOAD ON labs FOR OWN SOURCE TO hospital");
 
   await p.page.goto(node.url);
   await p.fill({ "User name": "mary", "Password or token": "not the password" });

@@ -75,6 +75,7 @@ story("each form names the version that it changes", "root", async (p) => {
   const table = "/tables/versioned";
   await elsewhere("POST", "/sql", "CREATE TABLE versioned (test VARCHAR(9), value DOUBLE)");
   await elsewhere("POST", "/sql", "CREATE ROLE versioned WITH MAX_ROWS_PER_HOUR 5");
+  await elsewhere("PUT", `${table}/publication`, { published: true });
   await elsewhere("PUT", `${table}/measure`, { test: "test", value: "value" });
   await elsewhere("PUT", `${table}/mappings/*`, { columns: { Code: "test" } });
   await elsewhere("PUT", `${table}/expectations`, { sources: ["V1"], periods: { from: "2025-01" }, due_day: 9 });

@@ -9,6 +9,7 @@ const isPublished = async () => (await publication()).published;
 
 story("a steward sees what a table's Iceberg copy takes, and removes it", "steward1", async (p) => {
   await api("PUT", "/tables/exported/load?source=Northside&period=2024-01", "ward,n\nA,1\n");
+  await api("PUT", "/tables/exported/publication", { published: true });
   await eventually("the copy", async () => (await publication()).cost?.linked_bytes);
   await p.open("tables?table=exported&tab=storage");
   await p.see("shares disk space with the mirror");

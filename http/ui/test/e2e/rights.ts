@@ -5,7 +5,7 @@ import { MARKUP } from "./watch";
 
 story("an administrator sets up a study and asks what a member sees", "root", async (p) => {
   const [study, other] = [`${MARKUP}a`, `${MARKUP}b`];
-  await api("POST", "/sql", "CREATE TABLE trial (patient TEXT, test TEXT, value INT)");
+  await api("POST", "/sql", "CREATE TABLE trial (patient TEXT, test TEXT, value INT) SUBJECT NONE");
   for (const name of [study, other]) await api("POST", "/roles", { name });
   await api("POST", "/users", { name: "member", roles: ["hospital"], attributes: { source: "Northside" } });
 

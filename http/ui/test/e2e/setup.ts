@@ -29,6 +29,10 @@ story("the first start leads to an administrator", null, async (p) => {
   ).token;
   for (const role of ["steward", "analyst", "operator", "auditor"])
     await api("POST", "/users", { name: role + "1", roles: [role], password: PASSWORD });
+
+  // The stories of this cluster are not about grants, unless they make their own.
+  await api("POST", "/sql", "GRANT SELECT ON *.* TO analyst");
+  await api("POST", "/sql", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital");
 });
 
 story("an administrator adds a clerk and revokes a token", null, async (p) => {
@@ -61,7 +65,8 @@ story("a steward defines a table from a file", "steward1", async (p) => {
   await p.fill({ "Table name": "labs", "Unit: value": "mmol/l" });
   // The stories of this cluster start from a plain table, and add what they are about.
   for (const role of ["Patient number", "Test", "Value"]) await p.choose(role, "None");
-  for (const box of [/^Protect patients/, /^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
+  await p.page.getByLabel("This table is not about patients").check();
+  for (const box of [/^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
   await p.choose("Time zone", "The platform's (UTC)");
   await p.choose("Type: value", "number · DECIMAL(18,2)");
   await p.click("Create table");

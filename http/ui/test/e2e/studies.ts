@@ -56,6 +56,7 @@ async function setUp() {
     await sql(`CREATE USER ${user} IDENTIFIED BY '${PASSWORD}' ${rest}`);
     credentials = { Authorization: `Basic ${btoa(`root:${PASSWORD}`)}` };
   }
+  await sql("GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital");
 }
 
 async function become(p: Person, user: string) {

@@ -61,7 +61,9 @@ func TestListsOfSeveralPatientsClose(t *testing.T) {
 		"SELECT GROUP_CONCAT(value) AS v FROM labs GROUP BY value DIV 1": true,
 		"SELECT GROUP_CONCAT(DISTINCT _source) AS v FROM labs":           true,
 		fmt.Sprintf(recursion, "SELECT DISTINCT value FROM labs"):        false,
-		fmt.Sprintf(recursion, "SELECT MIN(value) FROM labs"):            true,
+		fmt.Sprintf(recursion, "SELECT MIN(value) FROM labs"):            false,
+		fmt.Sprintf(recursion, "SELECT COUNT(*) FROM labs"):              true,
+		"SELECT HISTOGRAM(value) AS v FROM labs":                         false,
 	}
 	names := map[string]string{}
 	for query, open := range staysOpen {

@@ -417,10 +417,10 @@ func (m *mutation) idLiteral(id schema.ID) sqlparse.Expr {
 // bindRewrite plans what becomes of the rows that pass part, or of all rows if that is nil.
 func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node, error) {
 	tree, err := m.bindRows(b, part, m.traced.CarriesPatients())
-	if err != nil || !m.traced.CarriesPatients() {
+	if err != nil || m.traced == nil {
 		return tree, err
 	}
-	return m.storing().StoreUpdate(m.traced, m.next, tree), nil
+	return m.storing().StoreUpdate(m.traced, m.next, tree)
 }
 
 // bindRows is bindRewrite before any patients are carried. withMatch adds a last column for the WHERE condition.

@@ -277,7 +277,7 @@ func (s *execution) estimateRound(b *bind.Binder, tree logical.Node) error {
 
 // runToEnd runs a part of the statement and passes its rows to yield.
 func (s *execution) runToEnd(b *bind.Binder, tree logical.Node, yield func([]schema.Value) error) (err error) {
-	if err := s.traceRecursion(tree); err != nil {
+	if tree, err = s.traceRecursion(tree); err != nil {
 		return err
 	}
 	plan, err := s.planTree(b, tree)

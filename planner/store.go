@@ -126,15 +126,21 @@ func (s *execution) startInput(plan *physical.Plan) (*writeInput, error) {
 	return &writeInput{rows}, nil
 }
 
-// traceRecursion examines a part of a recursive CTE, whose rows become constants of the statement's plan.
-func (s *execution) traceRecursion(tree logical.Node) (err error) {
+// traceRecursion examines a part of a recursive CTE, whose rows become constants of the statement's plan. It returns
+// the plan to run for that part.
+func (s *execution) traceRecursion(tree logical.Node) (_ logical.Node, err error) {
 	f := s.footprint
 	if f.read.isQuery {
-		return nil
+		return tree, nil
+	}
+	if f.Kind == "create table" || f.Kind == "insert" {
+		if tree, err = s.storing().WithoutOptedOut(tree); err != nil {
+			return nil, err
+		}
 	}
 	f.revealingRecursion = f.revealingRecursion || s.storing().RevealsIdentifiers(tree)
 	if !f.personalRecursion {
 		f.personalRecursion, err = s.storing().HasPatients(tree)
 	}
-	return err
+	return tree, err
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // copyWalk is the model of rights for stored queries of any shape. Result n has the value 1<<n, and every total is a
-// BIT_OR, so each stored cell says exactly from which results it stems.
+// BIT_OR or picks a cell, so each stored cell says exactly from which results it stems.
 type copyWalk struct {
 	*patientWalk
 	copies   []*walkCopy
@@ -27,6 +27,8 @@ type walkCopy struct {
 	rows    []modelRow // as they were stored
 	at      string     // a moment at which it had those rows
 	dropped bool
+
+	optedOut map[string]bool // when it was made
 }
 
 // relation is a query that the grammar has drawn.
@@ -42,7 +44,8 @@ type relation struct {
 const copyResults = 40
 
 // TestRightsReachEveryCopy draws copies from a grammar of queries, and by UPDATE. After each wish, no reader gets a
-// value of that patient by any name or time, and every row without one is still there.
+// value of that patient by any name or time, and every row without one is still there. Nor does a reader get it within
+// a total that was made after the opt-out.
 func TestRightsReachEveryCopy(t *testing.T) {
 	seeds, rounds := testtier.Soaked(testtier.Size(t, 1, 4), 40), testtier.Size(t, 3, 4)
 	for seed := range seeds {
@@ -95,7 +98,7 @@ func (w *copyWalk) draw(depth int, reader string) relation {
 	a, b := w.draw(depth-1, reader), w.draw(w.r.IntN(depth), reader)
 	one := relation{rereads: a.rereads, joins: a.joins, blurred: a.blurred}
 	two := relation{rereads: a.rereads || b.rereads, joins: true, blurred: a.blurred || b.blurred}
-	shape := w.r.IntN(8)
+	shape := w.r.IntN(11)
 	if two.blurred { // a total of those rows has all their patients, which its cells would not show
 		shape = 4
 	}
@@ -129,8 +132,34 @@ func (w *copyWalk) draw(depth int, reader string) relation {
 			b.sql, a.sql)
 		two.single, two.mayClose = a.single, a.mayClose
 		return two
+	case 8, 9:
+		// A group of one patient is that patient's, so v must never be empty where the group is not.
+		key := fmt.Sprint("k DIV ", oneOf(w.r, 2, 5, 10, 100))
+		one.sql = fmt.Sprintf("SELECT %s AS k, %s AS v, %s AS w FROM (%s) a GROUP BY %s", key,
+			oneOf(w.r, "BIT_OR(v)", w.drawPick()), oneOf(w.r, w.drawPick(), w.drawFilter()), a.sql,
+			oneOf(w.r, key, key, "ROLLUP("+key+")"))
+		one.joins = true
+	case 10:
+		call := oneOf(w.r, w.drawPick(), w.drawFilter()) + " OVER (PARTITION BY k DIV 8)"
+		if w.r.IntN(3) == 0 {
+			call = oneOf(w.r, "MAX(v)", "ARG_MIN(v, k % 3)", w.drawFilter()) + " OVER (ORDER BY k, v ROWS 3 PRECEDING)"
+		}
+		one.sql = fmt.Sprintf("SELECT k, v, %s AS w FROM (%s) a", call, a.sql)
+		one.joins, one.single, one.mayClose = true, a.single, a.mayClose
 	}
 	return one
+}
+
+// drawPick returns an aggregate that picks one cell of v.
+func (w *copyWalk) drawPick() string {
+	return oneOf(w.r, "MIN(v)", "MAX(v)", "ANY_VALUE(v)", "ARG_MAX(v, k % 3)", "ARG_MIN(v, k)", "MODE(v)",
+		"PERCENTILE_DISC(v, 0.7)")
+}
+
+// drawFilter returns an aggregate that only some rows feed.
+func (w *copyWalk) drawFilter() string {
+	return fmt.Sprintf(oneOf(w.r, "BIT_OR(v) FILTER (WHERE %s)", "BIT_OR(CASE WHEN %s THEN v END)",
+		"BIT_OR(IF(%s, v, 0))", "MAX(IF(%s, v, NULL))"), oneOf(w.r, "k % 5 = 1", "k % 7 < 2"))
 }
 
 func (w *copyWalk) drawLeaf(reader string) relation {
@@ -156,16 +185,17 @@ func (w *copyWalk) makeCopy() {
 	switch n := w.r.IntN(6); {
 	case n == 0:
 		steps = []string{"CREATE TABLE " + c.name + columns, "INSERT INTO " + c.name + " " + c.sql}
-	case n <= 2 && maker == "dana":
+	case n <= 2 && maker == "dana" || n == 1:
 		steps = []string{"CREATE TABLE " + c.name + columns, "INSERT INTO " + c.name + " (k) SELECT * FROM GENERATE_SERIES(0, 30)"}
 		for _, column := range []string{"v", "w"} {
 			from := w.draw(w.r.IntN(2), c.reader)
 			for from.blurred {
 				from = w.draw(0, c.reader)
 			}
-			update := fmt.Sprintf("UPDATE %s t SET %s = (SELECT BIT_OR(a.v) FROM (%s) a WHERE a.k = t.k) WHERE %s",
-				c.name, column, from.sql, oneOf(w.r, "TRUE", "k % 3 > 0"))
-			if *rightsBinary != "" { // release 0.5 asks for this consent, which says nothing of opt-outs
+			update := fmt.Sprintf("UPDATE %s t SET %s = (SELECT %s(a.v) FROM (%s) a WHERE a.k = t.k) WHERE %s",
+				c.name, column, oneOf(w.r, "BIT_OR", "BIT_OR", "MAX"), from.sql, oneOf(w.r, "TRUE", "k % 3 > 0"))
+			// A steward, and anybody in release 0.5, is asked for this consent, which says nothing of opt-outs.
+			if maker == "sam" || *rightsBinary != "" {
 				update = "SET STATEMENT assay_reveal_hidden = 1 FOR " + update
 			}
 			steps = append(steps, update)
@@ -177,8 +207,9 @@ func (w *copyWalk) makeCopy() {
 		w.t.Fatalf("%s", w.trail[len(w.trail)-1])
 	}
 	if c.reader != maker {
-		w.do("GRANT SELECT ON " + c.name + " TO " + c.reader)
+		w.do("GRANT SELECT (k, v, w) ON " + c.name + " TO " + c.reader)
 	}
+	c.optedOut = maps.Clone(w.optedOut)
 	c.rows = w.rows("root", "", "SELECT * FROM "+c.name)
 	c.at = time.Now().UTC().Format(time.RFC3339Nano)
 	w.copies = append(w.copies, c)
@@ -203,18 +234,23 @@ func (w *copyWalk) wish(turn int) {
 	}
 }
 
+// patientsBehind returns those whose results a cell has.
+func (w *copyWalk) patientsBehind(cell string) []string {
+	bits, _ := strconv.ParseUint(cell, 10, 64) // NULL has none
+	behind := map[string]bool{}
+	for id, who := range w.people {
+		if bits&(1<<id) != 0 {
+			behind[who] = true
+		}
+	}
+	return slices.Collect(maps.Keys(behind))
+}
+
 // solePatients returns the patients who alone stand behind a cell of a row.
 func (w *copyWalk) solePatients(row modelRow) (patients []string) {
 	for _, column := range []string{"v", "w"} {
-		bits, _ := strconv.ParseUint(row[column], 10, 64) // NULL has none
-		behind := map[string]bool{}
-		for id, who := range w.people {
-			if bits&(1<<id) != 0 {
-				behind[who] = true
-			}
-		}
-		if len(behind) == 1 {
-			patients = slices.AppendSeq(patients, maps.Keys(behind))
+		if behind := w.patientsBehind(row[column]); len(behind) == 1 {
+			patients = append(patients, behind[0])
 		}
 	}
 	return patients
@@ -238,6 +274,11 @@ func (w *copyWalk) checkCopy(t *testing.T, c *walkCopy) {
 		for _, row := range shown {
 			if slices.ContainsFunc(w.solePatients(row), isHidden) {
 				t.Errorf("a reader gets a planted value at %q: %v of %v in\n%s", at, row, w.solePatients(row), c.sql)
+				break
+			}
+			behind := slices.Concat(w.patientsBehind(row["v"]), w.patientsBehind(row["w"]))
+			if !c.rereads && slices.ContainsFunc(behind, func(who string) bool { return c.optedOut[who] }) {
+				t.Errorf("a total has a patient who had opted out: %v of %v in\n%s", row, behind, c.sql)
 				break
 			}
 		}

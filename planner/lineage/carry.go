@@ -20,7 +20,9 @@ type Cargo struct {
 	// Place returns the ordinal of a carried column in the copy, which it may append. It returns -1 for none.
 	Place func(name string) int
 
-	IsCode func(Origin) bool // whether a list of a column's values is a total; it may be nil
+	IsCode func(Origin) bool // whether a list of a column's values, or one picked from them, is a total; it may be nil
+	// IsClosed, unless nil, reports whether an untraced copy may hold a patient whom readers must not get.
+	IsClosed func(*schema.Table) bool
 	// Finds runs a query, and reports whether it has a row. If it is nil, a patient without a place is not carried.
 	Finds func(logical.Node) (bool, error)
 

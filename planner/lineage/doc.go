@@ -5,7 +5,8 @@
 // subject of a table that stores the rows, and package release uses it to check what a release counts and shows.
 // [Tracer.Store] also rewrites the plan, so that a copy carries what its query leaves out. [Tracer.StoreGroups] does
 // the same where only the rows can tell whether they stem from one patient, as after DISTINCT or GROUP BY; see
-// strand.go. raft/protection/DESIGN.md has the rules.
+// strand.go, and feeding.go for single cells. [Tracer.WithoutOptedOut] keeps the patients who have opted out from the
+// totals that a steward stores. raft/protection/DESIGN.md has the rules.
 //
 // The analysis prevents accidents and is no defence against somebody who may read the rows: conditions carry nothing,
 // so a long CASE can still spell out an identifier.

@@ -136,10 +136,21 @@ func TestEveryRowOfOnePatientCarriesThatPatient(t *testing.T) {
 		{"SELECT a.value, b.value FROM totals a, totals b", storage{pairs: 1}, carried},
 		{"SELECT DISTINCT value FROM labs", storage{finds: true}, "nobody lacks-room"},
 
+		// So does a total whose cells have different rows behind them.
+		{"SELECT test, COUNT(*), AVG(value), MEDIAN(value) FROM labs GROUP BY test", roomy, carried},
+		{"SELECT test, MAX(value) FROM labs GROUP BY ROLLUP(test)", roomy, carried},
+		{"SELECT test, MIN(value), MAX(value) FROM labs GROUP BY test", roomy, carried + " +further"},
+		{"SELECT AVG(value), AVG(value) FILTER (WHERE test = 'ZN') FROM labs", roomy, carried + " +further"},
+		{"SELECT MODE(value), ARG_MAX(test, value) FROM labs", roomy, carried + " +further"},
+		{"SELECT patient, MIN(value), MAX(value) FROM labs GROUP BY patient", roomy, "a"},
+		{"SELECT patient, MAX(value) OVER (PARTITION BY test) FROM labs", roomy, "a +further"},
+		{"SELECT MIN(value), MAX(value) FROM labs", narrow, carried + " lacks-room"},
+
 		// Nothing can name all patients of these.
 		{"SELECT a.value, b.value FROM labs a, labs b", roomy, carried + " untraced"},
 		{"SELECT GROUP_CONCAT(value) FROM labs", roomy, carried + " untraced"},
 		{"SELECT GROUP_CONCAT(value) FROM labs", storage{pairs: 9}, carried},
+		{"SELECT HISTOGRAM(value) FROM labs", roomy, carried + " untraced"},
 		{"SELECT DISTINCT value FROM lost", roomy, "nobody untraced"},
 		{"SELECT AVG(value) FROM lost", roomy, "nobody"},
 	} {

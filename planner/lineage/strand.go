@@ -29,9 +29,16 @@ type strand struct {
 	mixed   bool // it is loose in some branches of a union, and a Tracer sees it in others
 	grouped bool // some rows may be totals
 	own     bool // the patient is that of the row which an UPDATE changes
+	framed  bool // it stems from the frame of a window aggregate
+
+	// A grouping gives the strand of its groups an id. The strand of a cell lists the ids of the groups around it, the
+	// outermost first. Where such a group has only one patient, the cell has no other.
+	id     int
+	within []int
 
 	listed  bool // its columns list single values, so they are no totals even if there are several patients
 	unnamed bool // its table does not know its patients, and its identifier is always NULL
+	closed  bool // it is unnamed, and may be a patient whom readers must not get even within a total
 
 	hashed bool     // the identifier is a pseudonym already
 	labels []string // of pseudonyms other than the carried ones
@@ -91,6 +98,10 @@ type weaver struct {
 	cargo Cargo
 	// awaitsOwn is set for an UPDATE until the first scan, which is that of the table that it changes.
 	awaitsOwn bool
+
+	lastID       int // of a strand
+	knownFillers map[planColumn][]schema.Value
+	knownOrigins map[logical.Node][][]Origin
 }
 
 // strandSteps is what it costs to take a strand through a node, and to compute its columns there.
@@ -193,7 +204,8 @@ func (w *weaver) fromTable(n logical.Node, t *schema.Table) woven {
 		}
 	}
 	if t.HasUnnamedPatients() {
-		add(strand{unnamed: true}, person.Unknown(), person.Unknown())
+		isClosed := w.cargo.IsClosed != nil && w.cargo.IsClosed(t)
+		add(strand{unnamed: true, closed: isClosed}, person.Unknown(), person.Unknown())
 	}
 
 	if len(strands) == 0 {
@@ -267,6 +279,12 @@ func (w *weaver) throughUnion(n *logical.Union) woven {
 	if len(strands) == 0 {
 		return woven{node: n}
 	}
+	// Once branches share their strands, that of a cell may lie beside another branch's group.
+	if len(slices.DeleteFunc(slices.Clone(branches), func(b woven) bool { return len(b.strands) == 0 })) > 1 {
+		for i := range strands {
+			strands[i].id, strands[i].within = 0, nil
+		}
+	}
 
 	out := &logical.Union{}
 	for i, branch := range branches {
@@ -319,6 +337,7 @@ func (s strand) or(other strand) strand {
 	s.mixed = s.mixed || other.mixed || s.loose != other.loose
 	s.loose, s.grouped = s.loose || other.loose, s.grouped || other.grouped
 	s.hashed, s.shared = s.hashed || other.hashed, s.shared || other.shared
+	s.framed, s.closed = s.framed && other.framed, s.closed || other.closed
 	s.labels = union(s.labels, other.labels)
 	return s
 }
@@ -356,4 +375,14 @@ func choose(condition, then, otherwise expr.Expr) expr.Expr {
 		otherwise = person.Unknown()
 	}
 	return &expr.Case{Whens: []expr.Expr{condition}, Thens: []expr.Expr{then}, Else: otherwise, Typ: schema.TypeVarchar}
+}
+
+func choosePatient(condition expr.Expr, then, otherwise patient) patient {
+	return patient{
+		choose(condition, then.identifier, otherwise.identifier), choose(condition, then.source, otherwise.source),
+	}
+}
+
+func not(condition expr.Expr) expr.Expr {
+	return &expr.Logic{Op: expr.Not, Operands: []expr.Expr{condition}}
 }

@@ -4,55 +4,190 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/kernel/aggregate"
-	"github.com/assaydb/assay/storage/kernel/window"
-	"github.com/assaydb/assay/storage/subject"
+	"github.com/assaydb/assay/storage/schema"
 )
 
-// listAggregate is the one aggregate that keeps every value. JSON_ARRAYAGG and its like are built on it.
-const listAggregate = "group_concat"
+// groupWeave adds calls to a grouping, which find the only patient of each group and of each of its cells.
+type groupWeave struct {
+	*weaver
+	node    *logical.Aggregate
+	aligned []logical.Call // the node's calls, with the tie-breakers that they will get
+	in      woven
+	input   logical.Node     // in.node, with the results of rowsWithResult
+	added   logical.CallList // they follow the node's own
 
-// throughGroups finds out for each strand whether a group has only one of its patients.
-func (w *weaver) throughGroups(n *logical.Aggregate, in woven) woven {
-	out := &logical.Aggregate{Input: in.node, Keys: n.Keys, Names: n.Names, Calls: slices.Clone(n.Calls), Sets: n.Sets}
-	keys := w.Exprs(n.Keys, w.Trace(n.Input))
-	var strands []strand
-	var values []patient
-
-	for i, p := range in.patients(0) {
-		s := in.strands[i]
-		if w.isRedundant(s, in.strands) {
-			continue
-		}
-		byPatient := false
-		for key, c := range keys {
-			isInEverySet := !slices.ContainsFunc(n.Sets, func(set []int) bool { return !slices.Contains(set, key) })
-			byPatient = byPatient || isInEverySet && w.names(c, s)
-		}
-
-		first := len(out.Fields())
-		out.Calls = append(out.Calls, extremes(p)...)
-		value := soleOf(s, first, byPatient)
-		feeds, lists := w.groupFeeds(n, s, in.strands)
-		s.feeds = feeds
-		if !byPatient {
-			s.loose, s.mixed, s.grouped, s.who = true, false, true, nil
-		}
-		strands, values = append(strands, s), append(values, value)
-
-		if !byPatient && s.isPatient() {
-			s.feeds, s.listed = lists, true
-			strands, values = append(strands, s), append(values, value)
-		}
-	}
-	return weaveOnto(logical.SelectColumns(out, logical.Ordinals(0, len(n.Fields()))), strands, values)
+	resultRows map[int][]feeding // from a call that picks by count to its rows in each grouping set
+	strands    []strand
+	values     []patient
 }
 
-// names reports whether rows that are equal in a column have the same patient in a strand.
-func (w *weaver) names(c Column, s strand) bool {
-	return s.who != nil && c.Kind == Identifier && !c.partial && w.covers(c.of, s.who)
+// throughGroups finds out for each strand whether a group, or one of its cells, has only one of its patients.
+func (w *weaver) throughGroups(n *logical.Aggregate, in woven) woven {
+	g := &groupWeave{
+		weaver: w, node: n, aligned: logical.AlignCalls(n.Calls, w.Steps), in: in, input: in.node,
+		resultRows: map[int][]feeding{},
+	}
+	keys := commonKeys(n, w.Exprs(n.Keys, w.Trace(n.Input)))
+	for i, p := range in.patients(0) {
+		if s := in.strands[i]; !w.isRedundant(s, in.strands) {
+			g.follow(s, p, slices.ContainsFunc(keys, func(key Column) bool { return w.names(key, s.who) }))
+		}
+	}
+
+	out := &logical.Aggregate{
+		Input: g.input, Keys: n.Keys, Names: n.Names, Calls: slices.Concat(n.Calls, g.added.Calls), Sets: n.Sets,
+	}
+	return weaveOnto(logical.SelectColumns(out, logical.Ordinals(0, len(n.Fields()))), g.strands, g.values)
+}
+
+// commonKeys returns the descriptions of the keys that are in every grouping set.
+func commonKeys(n *logical.Aggregate, keys []Column) (common []Column) {
+	for key, c := range keys {
+		if !slices.ContainsFunc(n.Sets, func(set []int) bool { return !slices.Contains(set, key) }) {
+			common = append(common, c)
+		}
+	}
+	return common
+}
+
+// follow adds the strand of the whole group, and one for each set of its rows that feeds some calls.
+func (g *groupWeave) follow(s strand, p patient, byPatient bool) {
+	n := g.node
+	group := s
+	if !byPatient {
+		group.loose, group.mixed, group.grouped, group.who = true, false, true, nil
+	}
+	if group.id == 0 {
+		g.lastID++
+		group.id = g.lastID
+	}
+	cell := group
+	cell.id, cell.within = 0, append(slices.Clip(s.within), group.id)
+	list := group
+	list.id, list.within, list.listed = 0, nil, true
+
+	// Calls that are fed by the same rows get the same added calls, and share a strand.
+	type origin struct {
+		firstAdded int
+		isList     bool
+	}
+	places := map[origin]int{}
+	feedsOf := func(like strand, rows []feeding) []bool {
+		value, firstAdded := g.soleInSets(s, p, rows, byPatient)
+		key := origin{firstAdded, like.listed && !s.listed}
+		if _, known := places[key]; !known {
+			g.Steps.Charge(strandSteps + len(g.aligned))
+			places[key], like.feeds = len(g.strands), make([]bool, logical.Width(n))
+			g.strands, g.values = append(g.strands, like), append(g.values, value)
+		}
+		return g.strands[places[key]].feeds
+	}
+
+	whole := feedsOf(group, []feeding{{}})
+	for i, key := range n.Keys {
+		whole[i] = g.reads(s, expr.Columns(key))
+	}
+	for i, call := range n.Calls {
+		at, columns := n.FirstCallColumn()+i, columnsOf(valueArgs(call))
+		reads := g.reads(s, columns)
+		switch {
+		case s.closed:
+			whole[at] = true
+		case !s.isPatient(): // a count or a mean of such rows is a total in any case
+			whole[at] = reads && keepsCells(call.Spec)
+		case !reads && !g.countsRows(s, columns):
+		case byPatient || isBookkeeping(n, call):
+			whole[at] = true
+		default:
+			hasValues := reads && keepsCells(call.Spec) && !g.areCodes(n.Input, columns)
+			rows := g.feedingOf(i, hasValues)
+			feedsOf(cell, rows)[at] = true
+			if hasValues && listsCells(call.Spec) {
+				feedsOf(list, rows)[at] = true
+			}
+		}
+	}
+}
+
+// feedingOf selects the rows that feed a call: either in all grouping sets, or in each. hasValues says that its
+// arguments are patients' cells, of which it may pick one.
+func (g *groupWeave) feedingOf(call int, hasValues bool) []feeding {
+	n := g.node
+	switch spec := n.Calls[call].Spec; {
+	case hasValues && picksByCount(spec):
+	case hasValues && returnsCell(spec):
+		return []feeding{{pick: &g.aligned[call]}}
+	default:
+		return []feeding{g.nonBlankRows(n.Input, n.Calls[call])}
+	}
+	if g.resultRows[call] != nil {
+		return g.resultRows[call]
+	}
+
+	sets := n.Sets
+	if sets == nil {
+		sets = [][]int{logical.Ordinals(0, len(n.Keys))}
+	}
+	for _, set := range sets {
+		g.Steps.Charge(strandSteps + logical.Width(g.input))
+		var keys []expr.Expr
+		for _, key := range set {
+			keys = append(keys, n.Keys[key])
+		}
+		var rows feeding
+		g.input, rows = rowsWithResult(g.input, keys, n.Calls[call])
+		g.resultRows[call] = append(g.resultRows[call], rows)
+	}
+	return g.resultRows[call]
+}
+
+// soleInSets returns the only patient of the rows that feedingOf has selected, and the first call that finds them.
+func (g *groupWeave) soleInSets(s strand, p patient, rows []feeding, byPatient bool) (sole patient, firstAdded int) {
+	for set, f := range slices.Backward(rows) {
+		var ordinals []int
+		for _, call := range f.extremes(p) {
+			ordinals = append(ordinals, logical.Width(g.node)+g.added.Add(call))
+		}
+		value := f.sole(s, ordinals, byPatient)
+		if set < len(rows)-1 {
+			number := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, int64(set))}
+			value = choosePatient(compare("=", logical.ColumnRef(g.node, len(g.node.Keys)), number), value, sole)
+		}
+		sole, firstAdded = value, ordinals[0]
+	}
+	return sole, firstAdded
+}
+
+// reads reports whether some input columns stem from a strand, or from a redundant one for which it stands in.
+func (g *groupWeave) reads(s strand, columns []int) bool {
+	return s.feedsAny(columns) || s.who != nil && slices.ContainsFunc(g.in.strands, func(other strand) bool {
+		return g.isRedundant(other, []strand{s}) && other.feedsAny(columns)
+	})
+}
+
+// countsRows reports whether a call of some columns stems from a strand only because the rows do, as COUNT(*) does.
+// The rows of a total are those of its group, and not of one of its cells.
+func (g *groupWeave) countsRows(s strand, columns []int) bool {
+	return !slices.ContainsFunc(g.in.strands, func(other strand) bool {
+		return other.feedsAny(columns) || slices.Contains(s.within, other.id)
+	})
+}
+
+// isBookkeeping recognizes the binder's own calls of MIN and MAX, which single out no row. One merges each row of a
+// ROLLUP with a blank one, and the other spells a key that ignores case.
+func isBookkeeping(n *logical.Aggregate, call logical.Call) bool {
+	spellsKey := func(key expr.Expr) bool {
+		collated, ok := key.(*expr.Call)
+		return ok && collated.Name == expr.CollationKey && expr.Equal(collated.Operands[0], call.Args[0])
+	}
+	mergesSets := n.Sets == nil && slices.Contains(n.Names, logical.SetColumn)
+	return call.Spec.Name == "max" && mergesSets || call.Spec.Name == "min" && slices.ContainsFunc(n.Keys, spellsKey)
+}
+
+// names reports whether rows that are equal in a column have the same patient, who is one of some people.
+func (t *Tracer) names(c Column, who []somebody) bool {
+	return who != nil && c.Kind == Identifier && !c.partial && t.covers(c.of, who)
 }
 
 // isRedundant reports whether a copy could not carry a strand's identifier, and another strand has the same patient.
@@ -62,177 +197,14 @@ func (w *weaver) isRedundant(s strand, all []strand) bool {
 	})
 }
 
-// groupFeeds returns which columns of a grouping stem from a strand, and which of those list its values.
-func (w *weaver) groupFeeds(n *logical.Aggregate, s strand, all []strand) (feeds, lists []bool) {
-	// A redundant strand's columns are those of the strand that stands in for it.
-	reads := func(columns []int) bool {
-		return s.feedsAny(columns) || slices.ContainsFunc(all, func(other strand) bool {
-			return s.who != nil && w.isRedundant(other, []strand{s}) && other.feedsAny(columns)
-		})
-	}
-	feeds, lists = make([]bool, len(n.Fields())), make([]bool, len(n.Fields()))
-	for i, key := range n.Keys {
-		feeds[i] = reads(expr.Columns(key))
-	}
-
-	for i, call := range n.Calls {
-		var columns []int
-		for _, arg := range call.Args[:len(call.Args)-len(call.Spec.Order)] {
-			columns = append(columns, expr.Columns(arg)...)
-		}
-		at, isList := n.FirstCallColumn()+i, call.Spec.Name == listAggregate
-		if !s.isPatient() { // a count or a mean of such rows is a total in any case
-			feeds[at] = reads(columns) && (isList || returnsCell(call.Spec))
-			continue
-		}
-		countsRows := !slices.ContainsFunc(all, func(other strand) bool { return other.feedsAny(columns) })
-		feeds[at] = reads(columns) || countsRows
-		lists[at] = isList && reads(columns) && !w.areCodes(n.Input, columns)
-	}
-	return feeds, lists
-}
-
-// areCodes reports whether some columns of a plan say nothing about a patient once they stand in a list.
+// areCodes reports whether some columns of a plan say nothing about a patient once they are listed or picked.
 func (w *weaver) areCodes(n logical.Node, columns []int) bool {
-	origins := Origins(n)
+	if w.knownOrigins[n] == nil {
+		w.knownOrigins[n] = Origins(n)
+	}
+	origins := w.knownOrigins[n]
 	isValue := func(o Origin) bool { return w.cargo.IsCode == nil || !w.cargo.IsCode(o) }
 	return !slices.ContainsFunc(columns, func(c int) bool {
 		return len(origins[c]) == 0 || slices.ContainsFunc(origins[c], isValue)
 	})
-}
-
-// extremes returns the calls for the least and the greatest identifier, and then for the least and greatest source.
-func extremes(p patient) (calls []logical.Call) {
-	for _, text := range []expr.Expr{p.identifier, p.source} {
-		calls = append(calls, extreme("min", text), extreme("max", text))
-	}
-	return calls
-}
-
-func extreme(name string, text expr.Expr) logical.Call {
-	call, err := logical.ResolveCall(name, text)
-	if err != nil {
-		panic("BUG: lineage: " + err.Error())
-	}
-	return call
-}
-
-// soleOf returns the only patient of a group, or subject.Total. The results of extremes begin at the ordinal first.
-// byPatient says that the rows are grouped by the number, and so are one patient's even if their sources differ.
-func soleOf(s strand, first int, byPatient bool) patient {
-	identifier, source := textColumn(first), textColumn(first+2)
-	sourcesDiffer := compare("<>", source, textColumn(first+3))
-
-	several := []expr.Expr{compare("<>", identifier, textColumn(first+1)), isTotal(identifier)}
-	if s.shared || byPatient {
-		several = append(several, logical.And(sourcesDiffer, compare("is null", identifier)))
-	} else {
-		several = append(several, sourcesDiffer)
-	}
-	return patient{
-		identifier: choose(anyHolds(several...), person.Constant(subject.Total), identifier),
-		source: choose(anyHolds(several...), person.Unknown(),
-			choose(sourcesDiffer, person.Constant(subject.SeveralSources), source)),
-	}
-}
-
-// windowWeave adds calls to a window, which take a strand from other rows just as the statement's calls take values.
-type windowWeave struct {
-	input *logical.Project // it gains the arguments of the new calls
-	calls []logical.WindowCall
-	// later computes the value of each new strand, given the ordinal of the window's first call.
-	later   []func(firstCall int) patient
-	strands []strand
-}
-
-func (w *weaver) throughWindow(n *logical.Window, in woven) woven {
-	width, patients := in.width(), in.patients(0)
-	columns := w.Trace(n.Input)
-	added := &windowWeave{input: logical.Identity(in.node), calls: slices.Clone(n.Calls)}
-
-	for i, s := range in.strands {
-		byPatient := slices.ContainsFunc(n.Partition, func(c int) bool { return w.names(columns[c], s) })
-		in.strands[i].feeds = slices.Concat(s.feeds, make([]bool, len(n.Calls)))
-		for j, call := range n.Calls {
-			w.Steps.Charge(strandSteps + width) // each of a chain of windows can double the strands
-			args := call.Args[:len(call.Args)-call.Spec.Frame.Values()]
-			in.strands[i].feeds[width+j] = s.feedsAny(args) || s.feedsAny(n.Partition)
-			if byPatient || !s.feedsAny(args) || s.unnamed {
-				continue
-			}
-
-			other := s
-			other.feeds, other.who, other.own = make([]bool, width+len(n.Calls)), nil, false
-			other.feeds[width+j] = true
-			isList := call.Spec.Aggregate != nil && call.Spec.Aggregate.Name == listAggregate
-			switch {
-			case call.Spec.Aggregate == nil:
-				added.shift(other, patients[i], call)
-			case isList && !w.areCodes(n.Input, args):
-				other.listed = true
-				added.total(other, patients[i], call)
-				other.listed = s.listed
-				added.total(other, patients[i], call)
-			case omitsCurrentRow(call.Spec.Frame): // otherwise a frame with only one patient has that of its row
-				added.total(other, patients[i], call)
-			}
-		}
-	}
-
-	out := n.WithInput(added.input)
-	out.Calls = added.calls
-	firstCall := len(added.input.Exprs)
-	for _, value := range added.later {
-		patients = append(patients, value(firstCall))
-	}
-	own := append(logical.Ordinals(0, width), logical.Ordinals(firstCall, len(n.Calls))...)
-	return weaveOnto(logical.SelectColumns(out, own), slices.Concat(in.strands, added.strands), patients)
-}
-
-func omitsCurrentRow(f window.Frame) bool {
-	isExcluded := f.Exclude != window.ExcludeNone && f.Exclude != window.ExcludeTies
-	return f.Start.Kind > window.CurrentRow || f.End.Kind < window.CurrentRow || isExcluded
-}
-
-// shift follows LAG, FIRST_VALUE and their like to the row whose value they return.
-func (ww *windowWeave) shift(s strand, p patient, like logical.WindowCall) {
-	first := len(ww.calls)
-	for _, text := range []expr.Expr{p.identifier, p.source} {
-		if like.Spec.IgnoreNulls { // it must skip the same rows, and no others
-			hasValue := compare("is not null", ww.input.Exprs[like.Args[0]])
-			text = choose(hasValue, person.Coalesce(text, person.Constant(subject.Total)), nil)
-		}
-		ww.add(like, like.Spec, len(like.Args)-like.Spec.Frame.Values(), text)
-	}
-	ww.strands = append(ww.strands, s)
-	ww.later = append(ww.later, func(firstCall int) patient {
-		return patient{textColumn(firstCall + first), textColumn(firstCall + first + 1)}
-	})
-}
-
-// total is throughGroups for the frame of an aggregate.
-func (ww *windowWeave) total(s strand, p patient, like logical.WindowCall) {
-	first := len(ww.calls)
-	for _, call := range extremes(p) {
-		spec := window.Spec{Name: call.Spec.Name, Aggregate: &call.Spec, Frame: like.Spec.Frame}
-		ww.add(like, spec, 1, call.Args[0])
-	}
-	s.loose, s.grouped = true, true
-	ww.strands = append(ww.strands, s)
-	ww.later = append(ww.later, func(firstCall int) patient { return soleOf(s, firstCall+first, false) })
-}
-
-// add appends a call with the frame of another, and with a text for each of its own arguments.
-func (ww *windowWeave) add(like logical.WindowCall, spec window.Spec, arity int, text expr.Expr) {
-	ww.input.AddColumn(text, "carried")
-	args := slices.Repeat([]int{len(ww.input.Exprs) - 1}, arity)
-	args = append(args, like.Args[len(like.Args)-like.Spec.Frame.Values():]...)
-	spec.Result = text.Type()
-	ww.calls = append(ww.calls, logical.WindowCall{Spec: spec, Args: args, Name: "carried"})
-}
-
-// returnsCell reports whether an aggregate returns one of its arguments' values.
-func returnsCell(spec aggregate.Spec) bool {
-	picks := []string{"min", "max", "any_value", "arg_min", "arg_max", "mode", "percentile_disc"}
-	return slices.Contains(picks, spec.Name)
 }

@@ -35,7 +35,10 @@ type loom struct {
 
 func (t *Tracer) newLoom(rows logical.Node, cargo Cargo, isUpdate bool) *loom {
 	columns := t.Trace(rows)
-	w := &weaver{Tracer: t, cargo: cargo, awaitsOwn: isUpdate}
+	w := &weaver{
+		Tracer: t, cargo: cargo, awaitsOwn: isUpdate,
+		knownFillers: map[planColumn][]schema.Value{}, knownOrigins: map[logical.Node][][]Origin{},
+	}
 	top := w.weave(rows)
 	values := top.patients(0)
 	for i, s := range top.strands {
@@ -51,7 +54,32 @@ func (t *Tracer) newLoom(rows logical.Node, cargo Cargo, isUpdate bool) *loom {
 	for i, s := range l.strands {
 		l.strands[i].loose = !s.own && (s.loose || isUpdate)
 	}
+	l.mergeGroupsIntoCells()
 	return l
+}
+
+// mergeGroupsIntoCells saves the columns for the strand of a group that has strands of cells. Each cell gets the
+// group's value where the group is one patient's, or where no row has fed the cell.
+func (l *loom) mergeGroupsIntoCells() {
+	isMerged := make([]bool, len(l.strands))
+	for i, cell := range l.strands {
+		for _, id := range slices.Backward(cell.within) {
+			at := slices.IndexFunc(l.strands, func(s strand) bool { return s.id == id })
+			if at < 0 || !l.strands[at].loose {
+				continue
+			}
+			own, group := l.patients[i], l.patients[at]
+			isGroups := anyHolds(isPatient(group.identifier), compare("is null", own.identifier))
+			l.patients[i], isMerged[at] = choosePatient(isGroups, group, own), true
+			break
+		}
+	}
+
+	for i, merged := range slices.Backward(isMerged) {
+		if merged {
+			l.strands, l.patients = slices.Delete(l.strands, i, i+1), slices.Delete(l.patients, i, i+1)
+		}
+	}
 }
 
 // loosenUnlessOnePatient guards a plan that Store has found traced, and of whose rows it has thus carried one patient.
@@ -95,7 +123,7 @@ func (l *loom) isNew(i int, others []patient) expr.Expr {
 			isAnywhere := compare("=", other.source, person.Constant(subject.SeveralSources))
 			same = logical.And(same, anyHolds(compare("<=>", p.source, other.source), isAnywhere))
 		}
-		terms = append(terms, &expr.Logic{Op: expr.Not, Operands: []expr.Expr{compare("is true", same)}})
+		terms = append(terms, not(compare("is true", same)))
 	}
 	return logical.And(terms...)
 }

@@ -57,7 +57,11 @@ func (t *Tracer) node(n logical.Node, in []Column) []Column {
 	case *logical.Values:
 		return t.values(n)
 	case *logical.Project:
-		return t.Exprs(n.Exprs, in)
+		out := t.Exprs(n.Exprs, in)
+		if at := slices.Index(n.Names, markColumn); at >= 0 {
+			out[at] = Column{}
+		}
+		return out
 	case *logical.Filter:
 		t.equate(n.Cond, in)
 	case *logical.Join:

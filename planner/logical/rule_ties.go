@@ -18,7 +18,7 @@ func ruleTies(n Node, env *expr.Env) Node {
 		chooses = chooses || len(tieCandidates(n)) > 0
 		switch n := n.(type) {
 		case *Aggregate:
-			return &Aggregate{n.Input, n.Keys, n.Names, alignCalls(n.Calls, env.Budget()), n.Sets}
+			return &Aggregate{n.Input, n.Keys, n.Names, AlignCalls(n.Calls, env.Budget()), n.Sets}
 		case *Window:
 			return alignWindowCalls(n, env.Budget())
 		}

@@ -74,9 +74,9 @@ func (c chooser) hashOrder() uint64 {
 // tieSteps is what it costs to give a call one more tie-breaker.
 const tieSteps = 4
 
-// alignCalls makes the calls that have the same order break ties alike: by the value of the first, then of the second
+// AlignCalls makes the calls that have the same order break ties alike: by the value of the first, then of the second
 // and so on. A call needs only the values before its own, since rows that tie on that give it the same result.
-func alignCalls(calls []Call, budget *steps.Budget) []Call {
+func AlignCalls(calls []Call, budget *steps.Budget) []Call {
 	var classes [][]chooser
 	byHash := map[uint64][]int{} // a pivot has a class for each column
 	for i, call := range calls {
@@ -149,7 +149,7 @@ func withTies(c Call, ties []expr.Expr) Call {
 	return c
 }
 
-// alignWindowCalls is alignCalls for the aggregates of a window. Their arguments must be columns, so computed
+// alignWindowCalls is AlignCalls for the aggregates of a window. Their arguments must be columns, so computed
 // tie-breakers go into a projection below.
 func alignWindowCalls(n *Window, budget *steps.Budget) Node {
 	var calls []Call
@@ -167,7 +167,7 @@ func alignWindowCalls(n *Window, budget *steps.Budget) Node {
 	below, out := Identity(n.Input), n.WithInput(n.Input)
 	width := len(below.Exprs)
 	out.Calls = slices.Clone(n.Calls)
-	for k, aligned := range alignCalls(calls, budget) {
+	for k, aligned := range AlignCalls(calls, budget) {
 		budget.Charge(len(aligned.Args) * len(below.Exprs))
 		c := &out.Calls[at[k]]
 		var args []int

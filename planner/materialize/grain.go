@@ -83,6 +83,10 @@ func originOf(input logical.Node, e expr.Expr, id uint32) *logical.Scan {
 		return originOf(n.Input, n.Exprs[column.Index], id)
 	case *logical.Barrier:
 		return originOf(n.Input, e, id)
+	case *logical.Window: // the filter of a period removes whole partitions
+		if slices.Contains(n.Partition, column.Index) {
+			return originOf(n.Input, e, id)
+		}
 	case *logical.Join: // with the list of a row policy
 		if column.Index < len(n.Left.Fields()) {
 			return originOf(n.Left, e, id)

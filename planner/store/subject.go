@@ -51,12 +51,17 @@ func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error
 	p.recordResults(into, rows)
 	before := *into
 	revealing := p.revealingColumns(into, rows)
-	stored, gaps := p.InheritSubject(into, rows)
+	stored, err := rows, error(nil)
+	if !p.isMapping(into) {
+		if stored, err = p.WithoutOptedOut(rows); err != nil {
+			return nil, err
+		}
+	}
+	stored, gaps := p.InheritSubject(into, stored)
 
 	isUnnamed := gaps.Untraced != "" && into.PatientColumns() == nil
 	var groups lineage.Gaps
 	if !p.isMapping(into) {
-		var err error
 		if stored, groups, err = p.storingTracer().StoreGroups(into, stored, p.cargo(into), gaps); err != nil {
 			return nil, err
 		}
@@ -81,6 +86,12 @@ func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error
 		p.WarnOfErasureGaps(into, gaps)
 	}
 	return stored, nil
+}
+
+// WithoutOptedOut returns a plan whose totals leave out the patients who have opted out. Any table may get readers
+// later, who could otherwise subtract their own totals from the stored ones.
+func (p *Path) WithoutOptedOut(rows logical.Node) (logical.Node, error) {
+	return p.storingTracer().WithoutOptedOut(rows, p.Guard.ShownToReaders)
 }
 
 // isMapping reports whether a table is, or replaces, a mapping table. Its rows describe tests, and serve all patients,
@@ -120,7 +131,7 @@ func (p *Path) cargo(into *schema.Table) lineage.Cargo {
 		Wanted:  func(t *schema.Table) bool { return obeys || unreadable(t) },
 		OptOuts: obeys, Secret: p.policy().HashKey(subject.CarriedLabel),
 		Place:  func(name string) int { return p.placeCarried(into, name) },
-		IsCode: p.isCode,
+		IsCode: p.isCode, IsClosed: p.Guard.IsClosedToReaders,
 	}
 	if !into.Summary && !p.DryRun { // each wish starts a refresh, which mends the rest
 		c.Finds = func(probe logical.Node) (bool, error) { return p.Finds(p.Binder, probe) }

@@ -48,6 +48,7 @@ type Update struct {
 	Gaps     lineage.Gaps
 
 	placement lineage.Placement
+	isTraced  bool // its values are patients', and not just tests and units
 }
 
 // TraceUpdate is Store for an UPDATE. It records where the new values come from, and gives the table the columns that
@@ -67,6 +68,10 @@ func (p *Path) TraceUpdate(u *Update) error {
 	isOther := func(o lineage.Origin) bool { return o.Table.ID != into.ID && p.latest(o.Table).IsAboutPeople() }
 	readsOthers := slices.ContainsFunc(slices.Concat(origins...), isOther)
 
+	u.isTraced = true
+	if rows, err = p.WithoutOptedOut(rows); err != nil {
+		return err
+	}
 	before := *into
 	placement, copies, gaps, err := p.storingTracer().PlaceUpdate(into, rows, p.cargo(into))
 	if err != nil {
@@ -102,12 +107,19 @@ func (p *Path) assignsCodes(u *Update, origins [][]lineage.Origin) bool {
 	return true
 }
 
-// CarriesPatients reports whether StoreUpdate has anything to add. u may be nil.
+// CarriesPatients reports whether StoreUpdate needs the last column of Update.Bind. u may be nil.
 func (u *Update) CarriesPatients() bool { return u != nil && !u.placement.IsZero() }
 
 // StoreUpdate returns rows from Update.Bind as the table stores them. next is its committed definition.
-func (p *Path) StoreUpdate(u *Update, next *schema.Table, rows logical.Node) logical.Node {
-	return p.storingTracer().StoreUpdate(next, rows, p.cargo(next), u.placement)
+func (p *Path) StoreUpdate(u *Update, next *schema.Table, rows logical.Node) (logical.Node, error) {
+	if !u.isTraced {
+		return rows, nil
+	}
+	rows, err := p.WithoutOptedOut(rows)
+	if err != nil || !u.CarriesPatients() {
+		return rows, err
+	}
+	return p.storingTracer().StoreUpdate(next, rows, p.cargo(next), u.placement), nil
 }
 
 // CheckStaysOpen refuses an UPDATE after which an opt-out would close a table with the hospitals' deliveries.

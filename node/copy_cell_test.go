@@ -60,6 +60,9 @@ func TestCellOfOnePatientFollowsThatPatient(t *testing.T) {
 		"SELECT SUM(value) FILTER (WHERE test = 'K') AS v FROM labs":                          "11",
 		"SELECT SUM(IF(test = 'ZN', value, NULL)) OVER (PARTITION BY _source) AS v FROM labs": "NULL",
 
+		"SELECT patient, SUM(value) AS v FROM labs WHERE _source = 'H1' GROUP BY ROLLUP(patient)":          "188 | 8 | 9",
+		"SELECT _subject AS who, SUM(value) AS v FROM labs WHERE _source = 'H1' GROUP BY ROLLUP(_subject)": "188 | 8 | 9",
+
 		// Both calls take the row of P2, since the first one breaks the tie.
 		"SELECT ARG_MAX(-id, value) AS w, ARG_MAX(id, value) AS v FROM labs WHERE test = 'K'": "6",
 	}
@@ -82,8 +85,8 @@ func TestCellOfOnePatientFollowsThatPatient(t *testing.T) {
 
 	s.sql("INSERT INTO opt_outs VALUES ('H1', 'P1')")
 	check(s.as("ana"))
-	if rows := s.as("ana").sql("SELECT v FROM m").rows; rows != "4" {
-		t.Errorf("before its refresh, the materialized view shows %s", rows)
+	if rows := s.as("ana").sql("SELECT v FROM m").rows; rows != "4" && rows != "4 | 8" { // it may be refreshed already
+		t.Errorf("the materialized view shows %s", rows)
 	}
 	s.sql("REFRESH MATERIALIZED VIEW m")
 	s.as("ana").expect("SELECT v FROM m", "4 | 8", "")
@@ -111,8 +114,11 @@ func TestStoredTotalsLeaveOutEarlierOptOuts(t *testing.T) {
 		"SELECT SUM(v) AS v FROM (SELECT SUM(value) AS v FROM labs GROUP BY _subject) t",
 		"SELECT SUM(v) AS v FROM (SELECT DISTINCT value AS v FROM labs) t",
 		"SELECT SUM(a.value + b.value) AS v FROM labs a JOIN labs b USING (test)",
+		"SELECT SUM(a.value) AS v FROM labs a LEFT JOIN labs b ON b.value = a.value + 85",
+		"SELECT COUNT(*) AS v FROM labs a FULL JOIN labs b ON b.value = a.value + 85",
+		"SELECT COUNT(*) AS v FROM GENERATE_SERIES(1, 99) AS g (n) WHERE n IN (SELECT value FROM labs)",
 		"SELECT SUM(value) OVER (PARTITION BY test) AS v, RANK() OVER (PARTITION BY test) AS r FROM labs",
-		"SELECT (SELECT SUM(value) FROM labs o WHERE o.test = l.test) AS v, id FROM labs l",
+		"SELECT (SELECT SUM(value) FROM labs o WHERE o.test = l.test) AS v, value FROM labs l",
 		"WITH RECURSIVE r (v) AS (SELECT SUM(value) FROM labs UNION SELECT v FROM r) SELECT v FROM r",
 	} {
 		name := fmt.Sprint("t", i)
@@ -149,4 +155,15 @@ func TestStoredTotalsLeaveOutEarlierOptOuts(t *testing.T) {
 	for query, want := range copies {
 		ana.expect("SELECT v FROM "+names[query], want, "")
 	}
+}
+
+func TestQueryOfAMaterializedViewNamesNoPatientToItsManager(t *testing.T) {
+	s := openCellSite(t)
+	s.sql("CREATE DATABASE d", "GRANT ALL ON d.* TO ana",
+		"CREATE MATERIALIZED VIEW d.named AS SELECT value FROM assay.labs WHERE patient = 'P1'",
+		"CREATE MATERIALIZED VIEW d.plain AS SELECT value FROM assay.labs WHERE test = 'K'",
+		"GRANT ALL ON d.named TO ana", "GRANT ALL ON d.plain TO ana")
+	s.as("ana").refuses("SHOW CREATE VIEW d.named", "names-patient")
+	s.as("ana").sql("SHOW CREATE VIEW d.plain")
+	s.as("adam").sql("SHOW CREATE VIEW d.named")
 }

@@ -25,6 +25,9 @@ type feeding struct {
 	pick      *logical.Call // returns the value of one of them; its ties are aligned with its neighbours'
 }
 
+// addedCall names the calls that this package adds to a plan.
+const addedCall = "carried"
+
 // nobodyPicked stands for NULL in the argument of ARG_MIN and ARG_MAX, which would pass on to the next best row.
 const nobodyPicked = "\x00"
 
@@ -128,7 +131,7 @@ func asColumns(p *logical.Project, list []expr.Expr) (ordinals []int) {
 // windowCall returns an aggregate as a window function over a projection, which gains its arguments.
 func windowCall(input *logical.Project, call logical.Call, frame window.Frame) logical.WindowCall {
 	spec := window.Spec{Name: call.Spec.Name, Aggregate: &call.Spec, Frame: frame, Result: call.Spec.Result}
-	return logical.WindowCall{Spec: spec, Args: asColumns(input, call.Args), Name: "carried"}
+	return logical.WindowCall{Spec: spec, Args: asColumns(input, call.Args), Name: addedCall}
 }
 
 // extremes returns the calls for the least and the greatest identifier of the selected rows, and then for their least
@@ -182,7 +185,7 @@ func pickAgain(call logical.Call, text expr.Expr, greatest bool) logical.Call {
 	if err != nil {
 		panic("BUG: lineage: " + err.Error())
 	}
-	return logical.Call{Spec: spec, Args: args, Name: "carried"}
+	return logical.Call{Spec: spec, Args: args, Name: addedCall}
 }
 
 func extreme(name string, text expr.Expr) logical.Call {
@@ -190,6 +193,7 @@ func extreme(name string, text expr.Expr) logical.Call {
 	if err != nil {
 		panic("BUG: lineage: " + err.Error())
 	}
+	call.Name = addedCall
 	return call
 }
 

@@ -20,7 +20,7 @@ import (
 //
 // The last rule keeps every row of a copy that uses GROUP BY or DISTINCT only to remove duplicates.
 
-// markColumn names a mark where it is computed. A Tracer does not take it for an identifier, since it is never stored.
+// markColumn names a mark where it is computed. It is never stored, so it counts as nobody's value.
 const markColumn = "/opted out/"
 
 // marked is a plan that may have a mark after its own columns. The mark is never NULL.
@@ -80,7 +80,8 @@ func (m *marker) findTotals(n logical.Node, used []int) logical.Node {
 		used = logical.Ordinals(0, logical.Width(n.Input))
 	case *logical.Join:
 		left := logical.Width(n.Left)
-		return n.With(m.findTotals(n.Left, inRange(used, 0, left)), m.findTotals(n.Right, inRange(used, left, width)), n.On)
+		inLeft, inRight := inRange(used, 0, left), inRange(used, left, width)
+		return n.With(m.findTotals(n.Left, inLeft), m.findTotals(n.Right, inRight), n.On)
 	}
 	return logical.MapInputs(n, func(in logical.Node) logical.Node {
 		return m.findTotals(in, inRange(used, 0, logical.Width(in)))
@@ -199,13 +200,30 @@ func whoOf(plans ...marked) (who []somebody) {
 }
 
 func (m *marker) markJoin(n *logical.Join) marked {
+	tests := n.Kind == logical.SemiJoin || n.Kind == logical.AntiJoin
 	left, right := m.mark(n.Left), marked{node: n.Right}
-	if n.Kind.OutputsRight() {
+	if n.Kind.OutputsRight() || tests {
 		right = m.mark(n.Right)
 	}
 	width := logical.Width(n.Left)
 	added := logical.Width(left.node) - width
-	joined := n.With(left.node, right.node, shiftRight(n.On, width, added))
+	on := shiftRight(n.On, width, added)
+
+	// A row without a mark must meet only the rows that a reader has. Otherwise it would get a mark from a row that
+	// it does not need, and be missing from its total.
+	if right.hasMark && (tests || n.Kind == logical.LeftJoin && left.hasMark) {
+		mayMeet := []expr.Expr{compare("=", textColumn(width+added+logical.Width(n.Right)), noMark())}
+		if left.hasMark {
+			mayMeet = append(mayMeet, compare("<>", textColumn(width), noMark()))
+		}
+		terms := []expr.Expr{anyHolds(mayMeet...)}
+		if on != nil {
+			terms = slices.Concat(expr.Conjuncts(on), terms)
+		}
+		on = logical.And(terms...)
+		m.changed = m.changed || !left.hasMark
+	}
+	joined := n.With(left.node, right.node, on)
 	if !n.Kind.OutputsRight() || !left.hasMark && !right.hasMark {
 		return marked{joined, left.hasMark, left.who}
 	}

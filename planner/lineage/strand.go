@@ -130,7 +130,7 @@ func (w *weaver) weave(n logical.Node) woven {
 		for i, s := range in.strands {
 			in.strands[i].feeds = make([]bool, len(n.Exprs))
 			for column, e := range n.Exprs {
-				in.strands[i].feeds[column] = s.feedsAny(expr.Columns(e))
+				in.strands[i].feeds[column] = n.Names[column] != markColumn && s.feedsAny(expr.Columns(e))
 			}
 		}
 		return weaveOnto(&logical.Project{Input: in.node, Exprs: n.Exprs, Names: n.Names}, in.strands, in.patients(0))

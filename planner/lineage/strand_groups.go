@@ -174,15 +174,20 @@ func (g *groupWeave) countsRows(s strand, columns []int) bool {
 	})
 }
 
-// isBookkeeping recognizes the binder's own calls of MIN and MAX, which single out no row. One merges each row of a
-// ROLLUP with a blank one, and the other spells a key that ignores case.
+// isBookkeeping recognizes the calls of MIN and MAX that single out no row. Those are a carrier's, and two of the
+// binder's: one merges each row of a ROLLUP with a blank one, and the other spells a key that ignores case.
 func isBookkeeping(n *logical.Aggregate, call logical.Call) bool {
 	spellsKey := func(key expr.Expr) bool {
 		collated, ok := key.(*expr.Call)
 		return ok && collated.Name == expr.CollationKey && expr.Equal(collated.Operands[0], call.Args[0])
 	}
-	mergesSets := n.Sets == nil && slices.Contains(n.Names, logical.SetColumn)
-	return call.Spec.Name == "max" && mergesSets || call.Spec.Name == "min" && slices.ContainsFunc(n.Keys, spellsKey)
+	switch {
+	case call.Name == addedCall:
+		return true
+	case call.Spec.Name == "max":
+		return n.Sets == nil && slices.Contains(n.Names, logical.SetColumn)
+	}
+	return call.Spec.Name == "min" && slices.ContainsFunc(n.Keys, spellsKey)
 }
 
 // names reports whether rows that are equal in a column have the same patient, who is one of some people.

@@ -68,9 +68,11 @@ func (w *weaver) newWindowWeave(n *logical.Window, rows logical.Node) *windowWea
 		if spec == nil {
 			continue
 		}
-		aggregates[i] = logical.Call{Spec: *spec, Args: logical.SelectColumns(n.Input, call.Args[:len(spec.Args)]).Exprs}
+		args := logical.SelectColumns(n.Input, call.Args[:len(spec.Args)]).Exprs
+		aggregates[i] = logical.Call{Spec: *spec, Args: args}
 		if picksByCount(*spec) && call.Spec.IsTotal(len(n.Order)) {
-			rows, ww.resultRows[i] = rowsWithResult(rows, logical.SelectColumns(n.Input, n.Partition).Exprs, aggregates[i])
+			partition := logical.SelectColumns(n.Input, n.Partition).Exprs
+			rows, ww.resultRows[i] = rowsWithResult(rows, partition, aggregates[i])
 		}
 	}
 	ww.aggregates, ww.input = logical.AlignCalls(aggregates, w.Steps), logical.Identity(rows)

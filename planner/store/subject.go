@@ -51,11 +51,12 @@ func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error
 	p.recordResults(into, rows)
 	before := *into
 	revealing := p.revealingColumns(into, rows)
-	stored, err := rows, error(nil)
-	if !p.isMapping(into) {
-		if stored, err = p.WithoutOptedOut(rows); err != nil {
-			return nil, err
-		}
+	stored, err := p.WithoutOptedOut(rows)
+	if err != nil {
+		return nil, err
+	}
+	if p.isMapping(into) {
+		stored = rows
 	}
 	stored, gaps := p.InheritSubject(into, stored)
 

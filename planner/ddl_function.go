@@ -3,12 +3,14 @@ package planner
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
@@ -112,6 +114,9 @@ func (h *showHandler) showCreateFunction(n *sqlparse.Show) (*logical.Values, err
 	if err != nil {
 		return nil, err
 	}
+	if h.guard.WithholdsBody(f) {
+		return nil, naming.ErrWithheld(fmt.Sprintf("the body of function %q", f.Name))
+	}
 
 	_, local := savedjson.SplitFunctionName(f.Name)
 	return textTable(
@@ -131,7 +136,10 @@ func (h *showHandler) showFunctionStatus(n *sqlparse.Show) (v *logical.Values, e
 	if !h.mysql && !byDatabase {
 		v = showFunctions()
 		for _, f := range h.guard.Functions() {
-			doc := cmp.Or(f.Body.Comment, f.Body.Expression)
+			doc := f.Body.Comment
+			if doc == "" && !h.guard.WithholdsBody(f) {
+				doc = f.Body.Expression
+			}
 			v.Rows = append(v.Rows, textValues(f.Name, "stored", f.Body.Signature(f.Name), doc, "as described", ""))
 		}
 		return v, nil

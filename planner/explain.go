@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -17,6 +18,9 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 	s.planOnly = !n.Analyze
 	plan, err := s.planQuery(n.Query)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.checkNoPatientNamed(); err != nil {
 		return nil, err
 	}
 
@@ -44,6 +48,24 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 	res := s.constantResult(v)
 	res.Estimate = estimateOf(plan).plus(s.meter.earlier)
 	return res, nil
+}
+
+// checkNoPatientNamed refuses to show a plan that has the constants of a view or function whose text is withheld. A
+// plan does not show what lies within a view with its owner's rights.
+func (s *execution) checkNoPatientNamed() error {
+	for _, d := range s.footprint.read.definitions {
+		if d.function != "" {
+			if f, _ := s.guard.Function(d.function); f != nil && s.guard.WithholdsBody(f) {
+				return naming.ErrWithheld(fmt.Sprintf("a plan with function %q", f.Name))
+			}
+			continue
+		}
+		v, ok := s.guard.Today().LastDefinition(d.id)
+		if ok && v.IsView() && !v.Definer && s.guard.WithholdsQuery(v, d.query, v.Database) {
+			return naming.ErrWithheld("a view in this plan")
+		}
+	}
+	return nil
 }
 
 // planLines describes a plan. Its estimate includes recursive CTEs, which were planned while it was bound.

@@ -1,10 +1,12 @@
 package planner
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
@@ -98,6 +100,9 @@ func (h *showHandler) showDefinition(n *sqlparse.Show, t *schema.Table) (*logica
 func (h *showHandler) showView(n *sqlparse.Show, v system.View) (*logical.Values, error) {
 	switch n.Kind {
 	case sqlparse.ShowCreateTable, sqlparse.ShowCreateView:
+		if h.guard.WithholdsQuery(v.Table, v.View.Query, v.Database) {
+			return nil, naming.ErrWithheld(fmt.Sprintf("the query of view %q", v.Name))
+		}
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},
 			[]string{v.LocalName(), viewText(v.Table, h.mysql), "utf8mb4", "utf8mb4_bin"}), nil
 	case sqlparse.ShowIndexes:

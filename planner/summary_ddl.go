@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/materialize"
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
@@ -223,6 +224,9 @@ func (h *showHandler) showSummary(t *schema.Table) (*logical.Values, error) {
 	state, err := summary.Load(h.snap, t)
 	if err = cmp.Or(h.guard.CanManage(t), err); err != nil {
 		return nil, err
+	}
+	if h.guard.WithholdsQuery(t, state.Query, state.Database) {
+		return nil, naming.ErrWithheld(fmt.Sprintf("the query of materialized view %q", t.Name))
 	}
 
 	text := "CREATE MATERIALIZED VIEW `" + t.LocalName() + "`"

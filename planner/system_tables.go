@@ -163,6 +163,13 @@ func (c informationCatalog) StudyTables() (list []system.StudyTable) {
 	return list
 }
 
+func (c informationCatalog) QueryOf(view *schema.Table) string {
+	if c.WithholdsQuery(view, view.View.Query, view.Database) {
+		return ""
+	}
+	return view.View.Query
+}
+
 func (c informationCatalog) Entry(t *schema.Table) tables.Entry {
 	return tables.ListedEntry(c.tables.snap, t)
 }

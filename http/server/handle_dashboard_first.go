@@ -50,7 +50,7 @@ func (h dashboardHandlers) first(w http.ResponseWriter, r *http.Request) error {
 		name, caller := dashboard.Name(t, attempt), callerOf(r).Principal()
 		d, err := h.store.Lookup(name)
 		if err == nil && d.Owner.UserID == caller.UserID && reflect.DeepEqual(d.Body, body) {
-			return writeDashboard(w, r, d, false)
+			return h.write(w, r, d, false)
 		}
 		if d.ID != "" {
 			continue
@@ -58,7 +58,7 @@ func (h dashboardHandlers) first(w http.ResponseWriter, r *http.Request) error {
 
 		d, _, err = h.store.Put(r.Context(), name, body, saved.PutOptions{If: saved.Precondition{IfNoneMatch: "*"}})
 		if err == nil {
-			return writeDashboard(w, r, d, true)
+			return h.write(w, r, d, true)
 		}
 		if taken, _ := h.store.Lookup(name); taken.ID == "" { // otherwise another request was faster
 			return err

@@ -3,6 +3,7 @@ package server
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -10,14 +11,15 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/jsontypes/saved"
+	savedjson "github.com/assaydb/assay/raft/jsontypes/saved"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 // dashboardVersion is an earlier version of a dashboard.
 type dashboardVersion struct {
 	Version uint64 `json:"version"`
-	saved.Dashboard
+	savedjson.Dashboard
 	UpdatedAt  time.Time `json:"updated_at"`
 	ReplacedAt time.Time `json:"replaced_at"`
 	ReplacedBy string    `json:"replaced_by,omitempty"`
@@ -93,11 +95,28 @@ func (h dashboardHandlers) restoreVersion(w http.ResponseWriter, r *http.Request
 	if err != nil {
 		return err
 	}
+	if err := h.checkRestore(r, version); err != nil {
+		return err
+	}
 	d, err := h.store.RestoreVersion(r.Context(), r.PathValue("name"), version, preconditionOf(r))
 	if err != nil {
 		return err
 	}
-	return writeDashboard(w, r, d, false)
+	return h.write(w, r, d, false)
+}
+
+// checkRestore is checkEdit for an earlier version.
+func (h dashboardHandlers) checkRestore(r *http.Request, version uint64) error {
+	kept, err := h.store.Versions(r.Context(), r.PathValue("name"))
+	at := slices.IndexFunc(kept, func(k saved.Kept) bool { return k.Version == version })
+	if err != nil || at < 0 {
+		return err
+	}
+	var v dashboardVersion
+	if err := json.Unmarshal(kept[at].Body, &v.Dashboard); err != nil {
+		return err
+	}
+	return h.checkEdit(r, v.Dashboard)
 }
 
 func (h dashboardHandlers) purgeVersions(w http.ResponseWriter, r *http.Request) error {

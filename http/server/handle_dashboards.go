@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner/dashboard"
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/raft/access"
 	savedjson "github.com/assaydb/assay/raft/jsontypes/saved"
 	"github.com/assaydb/assay/raft/saved"
@@ -94,7 +95,7 @@ func (h dashboardHandlers) routes() []route {
 
 func (h dashboardHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	key := func(d storedDashboard) string { return strings.ToLower(d.Name) }
-	show := func(d storedDashboard) any { return showDashboard(callerOf(r).Rights, d) }
+	show := func(d storedDashboard) any { return h.show(callerOf(r).Rights, d) }
 	return writePage(w, r, slices.Values(h.store.List(r.Context())), key, show)
 }
 
@@ -103,7 +104,7 @@ func (h dashboardHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeDashboard(w, r, d, false)
+	return h.write(w, r, d, false)
 }
 
 func (h dashboardHandlers) put(w http.ResponseWriter, r *http.Request) error {
@@ -128,11 +129,14 @@ func (h dashboardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if options.Owner == "" {
 		options.Owner = h.ownerInBody(r, body.Owner)
 	}
+	if err := h.checkEdit(r, body.Dashboard); err != nil {
+		return err
+	}
 	d, created, err := h.store.Put(r.Context(), name, body.Dashboard, options)
 	if err != nil {
 		return err
 	}
-	return writeDashboard(w, r, d, created)
+	return h.write(w, r, d, created)
 }
 
 // ownerInBody lets the member "owner" of an administrator's body stand for the parameter. Sending back what was read
@@ -153,7 +157,42 @@ func (h dashboardHandlers) remove(w http.ResponseWriter, r *http.Request) error 
 
 func (h dashboardHandlers) share(w http.ResponseWriter, r *http.Request) error {
 	shared := r.Method == http.MethodPut
+	if d, ok := h.managed(r); ok && shared {
+		if err := h.checkShared(r, d.Body, r.PathValue("grantee")); err != nil {
+			return err
+		}
+	}
 	return writeDone(w, h.store.Share(r.Context(), r.PathValue("name"), r.PathValue("grantee"), shared))
+}
+
+// managed returns the request's dashboard if the caller manages it. Otherwise the store will refuse the request.
+func (h dashboardHandlers) managed(r *http.Request) (storedDashboard, bool) {
+	d, err := h.store.Lookup(r.PathValue("name"))
+	return d, err == nil && d.ManagedBy(callerOf(r).Rights)
+}
+
+// checkEdit refuses a new body that would name a patient to those with whom the request's dashboard is shared.
+func (h dashboardHandlers) checkEdit(r *http.Request, body savedjson.Dashboard) error {
+	d, ok := h.managed(r)
+	if !ok {
+		return nil
+	}
+	return h.checkShared(r, body, callerOf(r).Policy().DefinitionGrantees(d.DefinitionRef)...)
+}
+
+func (h dashboardHandlers) checkShared(r *http.Request, body savedjson.Dashboard, grantees ...string) error {
+	caller := callerOf(r).Rights
+	for _, name := range grantees {
+		rights, err := caller.Policy().ForName(name)
+		if err != nil { // the store names an unknown grantee
+			continue
+		}
+		reader := naming.Reader{Snap: h.catalog.Snapshot(), Rights: rights, Asker: caller}
+		if err := dashboard.CheckShared(body, reader, name); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (h dashboardHandlers) blocked(w http.ResponseWriter, r *http.Request) error {
@@ -185,22 +224,24 @@ func (h dashboardHandlers) blocked(w http.ResponseWriter, r *http.Request) error
 	return writeJSON(w, http.StatusOK, page)
 }
 
-func writeDashboard(w http.ResponseWriter, r *http.Request, d storedDashboard, created bool) error {
+func (h dashboardHandlers) write(w http.ResponseWriter, r *http.Request, d storedDashboard, created bool) error {
 	w.Header().Set("ETag", d.ETag())
 	if created {
 		w.Header().Set("Location", "/v1/dashboards/"+d.Name)
-		return writeJSON(w, http.StatusCreated, showDashboard(callerOf(r).Rights, d))
+		return writeJSON(w, http.StatusCreated, h.show(callerOf(r).Rights, d))
 	}
-	return writeJSON(w, http.StatusOK, showDashboard(callerOf(r).Rights, d))
+	return writeJSON(w, http.StatusOK, h.show(callerOf(r).Rights, d))
 }
 
-func showDashboard(caller *access.Rights, d storedDashboard) api.Dashboard {
+func (h dashboardHandlers) show(caller *access.Rights, d storedDashboard) api.Dashboard {
 	view := api.Dashboard{
 		Name: d.Name, Dashboard: d.Body, URL: "/#/dashboard?name=" + d.Name, Editable: d.ManagedBy(caller),
 		Owner: d.Owner.Name, Version: d.Version, CreatedAt: d.CreatedAt, UpdatedAt: d.UpdatedAt,
 	}
 	if view.Editable {
 		view.SharedWith = caller.Policy().DefinitionGrantees(d.DefinitionRef)
+	} else {
+		view.Dashboard = dashboard.Withhold(d.Body, naming.Reader{Snap: h.catalog.Snapshot(), Rights: caller})
 	}
 	return view
 }

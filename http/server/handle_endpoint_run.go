@@ -56,7 +56,7 @@ func (h endpointHandlers) prepare(r *http.Request, name string) (*endpoint.Call,
 		return nil, nil, err
 	}
 	stateOf(r).endpointVersion = d.ETag()
-	call, err := endpoint.Open(h.sql.engine, h.store.Access.Rights(r.Context()), d)
+	call, err := endpoint.Open(h.sql.engine, endpointCaller(r, h.store.Access), d)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -25,6 +25,10 @@ type endpointHandlers struct {
 	sql   sqlHandlers
 }
 
+func endpointCaller(r *http.Request, store *access.Store) endpoint.Caller {
+	return endpoint.Caller{Rights: store.Rights(r.Context()), Snap: store.Catalog().Snapshot()}
+}
+
 func (h endpointHandlers) routes() []route {
 	return []route{
 		{
@@ -73,14 +77,15 @@ func (h endpointHandlers) routes() []route {
 
 // runnableEndpoints lists the caller's endpoints.
 func runnableEndpoints(r *http.Request, store saved.Definitions[savedjson.Endpoint]) []endpoint.Definition {
+	caller := endpointCaller(r, store.Access)
 	return slices.DeleteFunc(store.List(r.Context()), func(d endpoint.Definition) bool {
-		return endpoint.CanRun(callerOf(r).Rights, d) != nil
+		return endpoint.CanRun(callerOf(r).Rights, d) != nil || endpoint.CheckParameters(caller, d) != nil
 	})
 }
 
 func (h endpointHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	key := func(d endpoint.Definition) string { return strings.ToLower(d.Name) }
-	show := func(d endpoint.Definition) any { return showEndpoint(callerOf(r).Rights, d) }
+	show := func(d endpoint.Definition) any { return showEndpoint(endpointCaller(r, h.store.Access), d) }
 	return writePage(w, r, slices.Values(runnableEndpoints(r, h.store)), key, show)
 }
 
@@ -89,7 +94,10 @@ func (h endpointHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeEndpoint(w, r, http.StatusOK, d)
+	if err := endpoint.CheckParameters(endpointCaller(r, h.store.Access), d); err != nil {
+		return err
+	}
+	return h.write(w, r, http.StatusOK, d)
 }
 
 func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
@@ -121,9 +129,9 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if created {
-		return writeEndpoint(w, r, http.StatusCreated, d)
+		return h.write(w, r, http.StatusCreated, d)
 	}
-	return writeEndpoint(w, r, http.StatusOK, d)
+	return h.write(w, r, http.StatusOK, d)
 }
 
 // check validates an endpoint with its owner's rights if it runs with those, and otherwise with the caller's.
@@ -140,12 +148,12 @@ func (h endpointHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	return writeDone(w, h.store.Delete(r.Context(), r.PathValue("name"), preconditionOf(r)))
 }
 
-func writeEndpoint(w http.ResponseWriter, r *http.Request, status int, d endpoint.Definition) error {
+func (h endpointHandlers) write(w http.ResponseWriter, r *http.Request, status int, d endpoint.Definition) error {
 	w.Header().Set("ETag", d.ETag())
-	return writeJSON(w, status, showEndpoint(callerOf(r).Rights, d))
+	return writeJSON(w, status, showEndpoint(endpointCaller(r, h.store.Access), d))
 }
 
-func showEndpoint(caller *access.Rights, d endpoint.Definition) api.Endpoint {
+func showEndpoint(caller endpoint.Caller, d endpoint.Definition) api.Endpoint {
 	view := api.Endpoint{
 		Name: d.Name, Endpoint: d.Body, URL: endpointPrefix + d.Name + ".json",
 		Owner: d.Owner.Name, Version: d.Version, CreatedAt: d.CreatedAt, UpdatedAt: d.UpdatedAt,
@@ -153,7 +161,7 @@ func showEndpoint(caller *access.Rights, d endpoint.Definition) api.Endpoint {
 	if d.Body.RunAs == savedjson.RunAsOwner {
 		view.Study = d.Owner.Study.Name()
 	}
-	if d.ManagedBy(caller) {
+	if d.ManagedBy(caller.Rights) {
 		view.GrantedTo = caller.Policy().DefinitionGrantees(d.DefinitionRef)
 	} else if endpoint.Conceals(caller, d) {
 		view.SQL, view.Database = "", ""

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 )
@@ -79,6 +80,12 @@ func (h savedHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	q, err := h.store.Get(r.PathValue("id"))
 	if err != nil {
 		return err
+	}
+
+	reader := naming.Reader{Snap: h.store.Snapshot(), Rights: callerOf(r).Rights}
+	text := naming.Text{SQL: q.SQL, Params: naming.SingleValues(q.Params)}
+	if !h.store.IsOwn(r.Context(), q.ID) && len(reader.Patients(text)) > 0 {
+		return naming.ErrWithheld("this query")
 	}
 	return writeJSON(w, http.StatusOK, q)
 }

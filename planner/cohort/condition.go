@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/planner/naming"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -49,7 +50,7 @@ func (s *selection) condition(c Condition) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
-	case s.table.Identifies(column.ID):
+	case naming.IsIdentifier(s.table, column.Name):
 		return "", errBad("a cohort cannot name patients, since others read it and no erasure reaches it").
 			WithHint("load them as a table with a subject, and ask for any row of that")
 	case takesList && (len(c.Values) == 0 || len(c.Values) > maxValues):

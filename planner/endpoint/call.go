@@ -29,9 +29,10 @@ func CanRun(caller *access.Rights, d Definition) error {
 	return nil
 }
 
-// Conceals reports whether a caller gets only the result, because it could not run the query by itself.
-func Conceals(caller *access.Rights, d Definition) bool {
-	return runsAsOwner(d) || len(caller.Principal().Scope.Endpoints) > 0
+// Conceals reports whether a caller gets only the result, because it could not run the query by itself, or because the
+// query names a patient.
+func Conceals(caller Caller, d Definition) bool {
+	return runsAsOwner(d) || len(caller.Principal().Scope.Endpoints) > 0 || len(caller.patients(d, nil)) > 0
 }
 
 // Call is one caller's use of an endpoint.
@@ -39,14 +40,19 @@ type Call struct {
 	engine Engine
 	caller *access.Rights
 	def    Definition
+
+	conceals bool
 }
 
 // Open authorizes a call.
-func Open(engine Engine, caller *access.Rights, d Definition) (*Call, error) {
-	if err := CanRun(caller, d); err != nil {
+func Open(engine Engine, caller Caller, d Definition) (*Call, error) {
+	if err := CanRun(caller.Rights, d); err != nil {
 		return nil, err
 	}
-	return &Call{engine, caller, d}, nil
+	if err := CheckParameters(caller, d); err != nil {
+		return nil, err
+	}
+	return &Call{engine, caller.Rights, d, Conceals(caller, d)}, nil
 }
 
 // Bind completes a request that has the caller's options with the query and the given values.
@@ -78,7 +84,7 @@ func (c *Call) Bind(req *planner.Request, given map[string][]string) error {
 // or out of a total, and the difference reveals them.
 func (c *Call) refusedOption(req *planner.Request) string {
 	switch {
-	case (req.At != 0 || !req.AtTime.IsZero()) && Conceals(c.caller, c.def):
+	case (req.At != 0 || !req.AtTime.IsZero()) && c.conceals:
 		return "at="
 	case !runsAsOwner(c.def):
 		return ""
@@ -113,7 +119,7 @@ func (c *Call) Query(ctx context.Context, req *planner.Request) (*planner.Result
 	if err != nil {
 		return nil, cmp.Or(c.blameValue(err), c.conceal(err))
 	}
-	if Conceals(c.caller, c.def) {
+	if c.conceals {
 		res.Conceal(c.conceal)
 	}
 	return res, nil

@@ -12,7 +12,7 @@ import (
 func (c *Call) conceal(err error) error {
 	e := errs.As(err)
 	switch {
-	case e == nil || !Conceals(c.caller, c.def) || isAboutLimits(e):
+	case e == nil || !c.conceals || isAboutLimits(e):
 		return err // the text of an unclassified error is never sent
 	case runsAsOwner(c.def) && c.caller.Policy().HasEnded(c.def.Owner.Study):
 		return c.def.Object().CheckOwner(c.caller.Policy())
@@ -52,7 +52,7 @@ func (c *Call) blameValue(err error) error {
 	}
 
 	blame := errParameter("bad-parameter", names[0], "has a value that the query cannot use")
-	if !Conceals(c.caller, c.def) {
+	if !c.conceals {
 		blame.Hint = e.Detail
 	}
 	return blame

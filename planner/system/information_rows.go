@@ -18,6 +18,8 @@ type Catalog interface {
 	VisibleTables() []*schema.Table
 	Views() []View
 	StudyTables() []StudyTable
+	// QueryOf returns the query of a view, or "" if the principal may not see it.
+	QueryOf(view *schema.Table) string
 	Entry(t *schema.Table) tables.Entry
 	// TableSize returns false if the size is unknown or would reveal hidden data.
 	TableSize(t *schema.Table) (rows, bytes int64, ok bool)
@@ -126,8 +128,8 @@ func viewRows(cat Catalog) (rows [][]schema.Value) {
 	}
 	for _, t := range views {
 		rows = append(rows,
-			textRow("def", t.DatabaseName(), t.LocalName(), t.View.Query, "NONE", "NO", "", SecurityType(t.Table),
-				"utf8mb4", "utf8mb4_bin"))
+			textRow("def", t.DatabaseName(), t.LocalName(), cat.QueryOf(t.Table), "NONE", "NO", "",
+				SecurityType(t.Table), "utf8mb4", "utf8mb4_bin"))
 	}
 	return rows
 }

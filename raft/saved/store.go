@@ -84,6 +84,12 @@ func (s Store) Get(id string) (Query, error) {
 	return r.Query, err
 }
 
+// IsOwn reports whether the caller has saved a query.
+func (s Store) IsOwn(ctx context.Context, id string) bool {
+	r, err := s.find(id)
+	return err == nil && r.Owner == s.Access.Rights(ctx).Principal().Owner()
+}
+
 // Delete removes one of the caller's queries. Administrators may remove any, even a damaged one. A chart goes to the
 // [Trash].
 func (s Store) Delete(ctx context.Context, id string) error {

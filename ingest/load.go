@@ -365,6 +365,13 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 	if err := ld.choosePatients(ctx, snap, table); err != nil {
 		return nil, err
 	}
+	if typesMayChange := !exists || evolves(table); typesMayChange && ld.patients != nil && ld.patients.ChangesNumbers {
+		again, err := ld.reexamine(ctx, *evidence)
+		if err != nil {
+			return nil, err
+		}
+		*evidence = again
+	}
 	file, target, err := ld.openTarget(ctx, snap, evidence)
 	if err != nil {
 		return ld.duplicateDespite(ctx, table, err)

@@ -192,7 +192,7 @@ func (o *Options) Digest() schema.Digest {
 		FHIR    string `json:",omitempty"`
 	}{
 		1, d, strings.ToLower(o.Charset), o.TextTypes, o.Decimal, o.Skip, o.Trailer, o.mapping, o.Format,
-		o.SourceColumn, o.PeriodColumn, o.Preset, o.FHIRBase + o.FHIRContained,
+		o.SourceColumn, o.PeriodColumn, o.Preset, o.FHIRBase + o.FHIRContained + o.FHIRSystem + o.FHIREarlier,
 	})
 	if err != nil {
 		panic("BUG: ingest: options do not marshal: " + err.Error())

@@ -116,7 +116,7 @@ func TestFHIRServersStayApart(t *testing.T) {
 
 func TestFHIRSubjectsOfOtherKinds(t *testing.T) {
 	s := openFHIRSite(t, "PER SOURCE")
-	r := s.observe("", containing("p", "mrn", "A1"), containing("p", "mrn", "A2"), containing("q", "mrn", "A1"),
+	r := s.observe("fhir_system=mrn", containing("p", "mrn", "A1"), containing("p", "mrn", "A2"), containing("q", "mrn", "A1"),
 		containing("p", "", ""), containing("p", "", ""),
 		containing("p", "insurer", "A1"), "#p", "Device/analyser1", "https://a/Group/5",
 		`"subject":{"type":"Device","identifier":{"value":"7"}}`,
@@ -200,4 +200,80 @@ func TestFHIRContainedPatientsThatAreStored(t *testing.T) {
 	s.erase("#pat-1@H1")
 	s.observe("", containing("pat-1", "", "A1"), containing("pat-2", "", "A2"))
 	s.expectPatients("A2,1")
+}
+
+// withIdentifiers contains a patient. Each identifier is written as system:value, or system:value:use.
+func withIdentifiers(identifiers ...string) string {
+	var list []string
+	for _, id := range identifiers {
+		parts := append(strings.Split(id, ":"), "")
+		list = append(list, fmt.Sprintf(`{"system":%q,"value":%q,"use":%q}`, parts[0], parts[1], parts[2]))
+	}
+	return `"subject":{"reference":"#p"},"contained":[{"resourceType":"Patient","id":"p","identifier":[` +
+		strings.Join(list, ",") + `]}]`
+}
+
+func identifiedBy(system, value string) string {
+	return fmt.Sprintf(`"subject":{"identifier":{"system":%q,"value":%q}}`, system, value)
+}
+
+func (s *fhirSite) expectQuestion(answer, options string, subjects ...string) {
+	s.Helper()
+	_, err := s.tryObservations(options, subjects...)
+	if s.expectCode(err, "ambiguous-file"); !strings.Contains(fmt.Sprint(err), "\n  "+answer+" -> ") {
+		s.Errorf("the question lacks %s: %v", answer, err)
+	}
+}
+
+func TestFHIRSourceHasOneSystem(t *testing.T) {
+	s := openFHIRSite(t, "PER SOURCE")
+	inEitherOrder := []string{withIdentifiers("mrn:A1", "ins:999"), withIdentifiers("ins:999", "mrn:A1")}
+	s.expectQuestion("fhir_system=mrn", "", inEitherOrder...)
+	s.expectQuestion("fhir_system=south", "", identifiedBy("north", "17"), identifiedBy("south", "17"))
+	s.observe("fhir_system=mrn", append(inEitherOrder, identifiedBy("mrn", "A1"), identifiedBy("mrn", "888"))...)
+
+	r := s.observe("", withIdentifiers("ins:888", "mrn:A2"), withIdentifiers("mrn:A0:old", "mrn:A3"),
+		withIdentifiers("mrn:A5", "mrn:A4:usual"),
+		identifiedBy("ins", "A1"), identifiedBy("", "A1"), withIdentifiers("mrn:A6:old"), withIdentifiers("mrn:A7", "mrn:A8"),
+		`"subject":{"identifier":{"system":"mrn","value":"A1","period":{"end":"2019"}}}`)
+	if r.Rejected != 5 {
+		t.Errorf("%d lines were rejected", r.Rejected)
+	}
+	s.expectPatients("888,1 | A1,3 | A2,1 | A3,1 | A4,1")
+
+	// The only system of a first file is recorded, for that source.
+	s.observe("source=H2", identifiedBy("north", "17"))
+	s.observe("source=H2", identifiedBy("south", "17"), withIdentifiers("south:5", "north:17"))
+	s.expect("SELECT patient, COUNT(*) FROM labs WHERE _source = 'H2' GROUP BY patient", "17,2", "")
+}
+
+func TestFHIRPatientsKeepTheirEarlierNumbers(t *testing.T) {
+	s := openFHIRSite(t, "PER SOURCE")
+	s.observe("", "901", "902", "903", "A4", "905") // as version 0.6 has stored their first identifiers
+	s.sql("INSERT INTO opt_outs VALUES ('H1', '902')")
+	s.erase("903@H1")
+
+	r := s.observe("fhir_system=mrn", withIdentifiers("ins:901", "mrn:A1"), withIdentifiers("mrn:A1", "ins:901"),
+		withIdentifiers("ins:902", "mrn:A2"), withIdentifiers("ins:903", "mrn:A3"), withIdentifiers("ins:904", "mrn:A4"),
+		withIdentifiers("ins:906", "mrn:A6"))
+	s.expectWarning(r, "another of their identifiers")
+	s.expectPatients("901,3 | 902,2 | 905,1 | A4,2 | A6,1")
+
+	doubtful := withIdentifiers("mrn:A5", "ins:905")
+	s.expectQuestion("fhir_earlier=keep", "", doubtful)
+	s.observe("fhir_earlier=keep", doubtful)
+	s.observe("", doubtful)
+	s.observe("fhir_earlier=ignore", doubtful)
+	s.expectPatients("901,3 | 902,2 | 905,3 | A4,2 | A5,1 | A6,1")
+}
+
+func TestFHIRNewTableGetsTheChosenNumbers(t *testing.T) {
+	s := openFHIRSite(t, "PER SOURCE")
+	file := `{"resourceType":"Observation","id":"R1","code":{"text":"K"},"valueInteger":1,` +
+		withIdentifiers("ins:999", "mrn:A1") + "}\n"
+	_, err := s.upload("table=fresh&source=H1&period=2025-01&preset=fhir&fhir_system=mrn", file)
+	s.must(err)
+	_, err = s.upload("table=fresh&source=H1&period=2025-02&preset=fhir", strings.Replace(file, "R1", "R2", 1))
+	s.must(err)
+	s.expect("SELECT patient FROM fresh", "A1 | A1", "")
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/jsonscan"
@@ -24,7 +25,7 @@ var fhirFields = []struct {
 	paths   []string
 }{
 	{"result_id", meaning.ResultID, []string{"id", "identifier[0].value"}},
-	{"patient", meaning.Patient, []string{fhirReference, "subject.identifier.value"}},
+	{"patient", meaning.Patient, []string{fhirReference}}, // see patientOf
 	{"taken", meaning.Time, []string{"effectiveDateTime", "effectivePeriod.start", "effectiveInstant"}},
 	{"test", meaning.Test, []string{loincCoding + ".code", "code.coding[0].code", "code.text"}},
 	{"test_name", meaning.TestName, []string{loincCoding + ".display", "code.text", "code.coding[0].display"}},
@@ -44,6 +45,11 @@ const (
 	fhirReference   = "subject.reference"
 	fhirSubjectType = "subject.type"
 	fhirComparator  = "valueQuantity.comparator"
+
+	fhirIdentifierSystem = "subject.identifier.system"
+	fhirIdentifierValue  = "subject.identifier.value"
+	fhirIdentifierUse    = "subject.identifier.use"
+	fhirIdentifierEnd    = "subject.identifier.period.end"
 
 	fhirUnit           = "valueQuantity.unit"
 	fhirUnitSystem     = "valueQuantity.system"
@@ -85,6 +91,10 @@ func (f *File) isFHIR(head []byte, cfg *Config) bool {
 // its role.
 func (f *File) openFHIR(r io.Reader, cfg *Config) {
 	f.Dialect.Preset = PresetFHIR
+	f.today = time.Now().UTC().Format(time.DateOnly)
+	if cfg.Subjects != nil {
+		f.today = cfg.Subjects.today
+	}
 	f.fhir = f.newFHIRScanner(r)
 	f.Scanner = f.fhir
 	f.Width = len(fhirFields)
@@ -125,7 +135,7 @@ type fhirScanner struct {
 func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
 	names := append([]string{
 		fhirType, fhirSubjectType, fhirComparator, fhirUnitSystem, fhirReferenceRange, fhirModifierExtension,
-		fhirImplicitRules,
+		fhirImplicitRules, fhirIdentifierSystem, fhirIdentifierValue, fhirIdentifierUse, fhirIdentifierEnd,
 	}, fhirUnread...)
 	for _, field := range fhirFields {
 		names = append(names, field.paths...)
@@ -133,7 +143,8 @@ func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
 	slices.Sort(names)
 
 	s := &fhirScanner{
-		file: f, places: map[string]int{}, knownRanges: map[string]*fhirRanges{}, subjects: newFHIRSubjects(),
+		file: f, places: map[string]int{}, knownRanges: map[string]*fhirRanges{},
+		subjects: newFHIRSubjects(f.today),
 	}
 	cfg := jsonscan.Config{
 		LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Point: f.Dialect.Decimal[0],

@@ -17,16 +17,19 @@ type FHIRSubjects struct {
 	Column     string          // that they fill
 	References map[string]bool // as they were sent, including those to contained patients, such as #p
 
-	// Shared has the references to contained patients that stand for several identifiers.
+	Patients map[string]FHIRPatient // those that are named by identifiers, by a key for Config.Numbers
+
+	// Shared has the references to contained patients that stand for several patients.
 	Shared     map[string]bool
-	identifies map[string]string // the first identifier of each such reference
-	systems    map[string]string // the first system of each identifier
+	identifies map[string]FHIRPatient // the first patient of each such reference
+
+	today string // by which identifiers are current; the same in all passes
 }
 
-func newFHIRSubjects() *FHIRSubjects {
+func newFHIRSubjects(today string) *FHIRSubjects {
 	return &FHIRSubjects{
-		References: map[string]bool{}, Shared: map[string]bool{},
-		identifies: map[string]string{}, systems: map[string]string{},
+		References: map[string]bool{}, Patients: map[string]FHIRPatient{},
+		Shared: map[string]bool{}, identifies: map[string]FHIRPatient{}, today: today,
 	}
 }
 
@@ -50,7 +53,10 @@ func (o *Options) validateFHIR() error {
 	if len(o.FHIRBase) > maxBytes || slices.ContainsFunc(o.FHIRServers(), isMalformed) {
 		return loadoption.BadValue("fhir_base", o.FHIRBase, "a base URL such as https://host/r4, or none")
 	}
-	return loadoption.Check("fhir_contained", o.FHIRContained)
+	if len(o.FHIRSystem) > maxBytes || o.FHIRSystem != "" && slices.Contains(strings.Split(o.FHIRSystem, "|"), "") {
+		return loadoption.BadValue("fhir_system", o.FHIRSystem, "a URI such as urn:oid:1.2.3, or none")
+	}
+	return cmp.Or(loadoption.Check("fhir_contained", o.FHIRContained), loadoption.Check("fhir_earlier", o.FHIREarlier))
 }
 
 // patientOf returns the cell for the patient of a line, or why the line is rejected. kind is the type of resource that
@@ -69,9 +75,12 @@ func (s *fhirScanner) patientOf(
 
 	stored := sent
 	if strings.HasPrefix(sent, "#") {
-		if stored, fault = s.containedPatient(ch.Raw(rec), sent); fault != "" {
-			return reference, fault
-		}
+		stored, fault = s.containedPatient(ch.Raw(rec), sent)
+	} else if sent == "" {
+		stored, fault = s.identifiedPatient(ch, rec)
+	}
+	if fault != "" {
+		return reference, fault
 	}
 	if sent != "" {
 		s.subjects.References[sent] = true
@@ -82,6 +91,29 @@ func (s *fhirScanner) patientOf(
 	start := len(ch.Data)
 	ch.Data = append(ch.Data, stored...)
 	return csvscan.NewField(start, len(ch.Data), true), ""
+}
+
+// identifiedPatient returns the number for subject.identifier, which is empty if the line has none.
+func (s *fhirScanner) identifiedPatient(ch *csvscan.Chunk, rec *csvscan.Record) (patient, fault string) {
+	member := func(path string) string { return string(ch.Bytes(ch.Row(rec)[s.places[path]])) }
+	id := sentIdentifier{
+		System: member(fhirIdentifierSystem), Value: member(fhirIdentifierValue), Use: member(fhirIdentifierUse),
+	}
+	id.Period.End = member(fhirIdentifierEnd)
+	if p := newFHIRPatient("", []sentIdentifier{id}, s.subjects.today); len(p.Identifiers) > 0 {
+		return s.numberOf(p)
+	}
+	return "", ""
+}
+
+// numberOf is the one rule for contained patients and for subject.identifier.
+func (s *fhirScanner) numberOf(p FHIRPatient) (patient, fault string) {
+	key := p.key()
+	if chosen, ok := s.file.numbers[key]; ok {
+		return chosen.Text, chosen.Fault
+	}
+	s.subjects.add(key, p)
+	return p.Provisional(), ""
 }
 
 // containedResources is the part of an Observation that tells who a contained patient is.
@@ -96,7 +128,7 @@ type containedResources struct {
 }
 
 // containedPatient identifies the patient that a line contains. A reference such as #p means nothing outside its line,
-// so it takes the patient's first identifier. A patient without one is named after the Observation: Observation/R1#p.
+// so it takes the patient's identifiers. A patient without any is named after the Observation: Observation/R1#p.
 func (s *fhirScanner) containedPatient(line []byte, reference string) (patient, fault string) {
 	var observation containedResources
 	if json.Unmarshal(line, &observation) != nil {
@@ -113,14 +145,12 @@ func (s *fhirScanner) containedPatient(line []byte, reference string) (patient, 
 		if isPresent(resource.ModifierExtension) || isPresent(resource.ImplicitRules) {
 			return "", fhirUnknownModifier
 		}
-		var identifiers []struct{ System, Value string }
+		var identifiers []sentIdentifier
 		if resource.Identifier != nil && json.Unmarshal(resource.Identifier, &identifiers) != nil {
 			return "", "the identifiers of the contained patient cannot be read"
 		}
-		for _, id := range identifiers {
-			if strings.TrimSpace(id.Value) != "" {
-				return id.Value, s.subjects.addContained(reference, id.System, id.Value)
-			}
+		if p := newFHIRPatient(reference, identifiers, s.subjects.today); len(p.Identifiers) > 0 {
+			return s.numberOf(p)
 		}
 		if observation.ID == "" {
 			return "", "the contained patient has no identifier, and the Observation no id"
@@ -130,17 +160,14 @@ func (s *fhirScanner) containedPatient(line []byte, reference string) (patient, 
 	return "", "the line does not contain the subject that it refers to"
 }
 
-func (s *FHIRSubjects) addContained(reference, system, identifier string) (fault string) {
-	if first := s.systems[identifier]; first == "" {
-		s.systems[identifier] = system
-	} else if system != "" && system != first {
-		return "an earlier line has the patient's identifier in another system, so it may be another patient's"
+func (s *FHIRSubjects) add(key string, p FHIRPatient) {
+	s.Patients[key] = p
+	if p.Reference == "" {
+		return
 	}
-
-	if first, seen := s.identifies[reference]; !seen {
-		s.identifies[reference] = identifier
-	} else if first != identifier {
-		s.Shared[reference] = true
+	if first, seen := s.identifies[p.Reference]; !seen {
+		s.identifies[p.Reference] = p
+	} else if !first.sharesValueWith(p) {
+		s.Shared[p.Reference] = true
 	}
-	return ""
 }

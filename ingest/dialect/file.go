@@ -70,7 +70,9 @@ type File struct {
 	documents map[string]bool // JSON keys under which an earlier pass found nested values
 	guarded   bool            // formulas may have an apostrophe
 
-	spellings map[string]string // see Config
+	spellings map[string]string     // see Config
+	numbers   map[string]FHIRNumber // likewise
+	today     string                // see FHIRSubjects
 
 	mapping map[string]*string
 	mapped  bool    // the mapping named at least one field

@@ -29,9 +29,11 @@ type Config struct {
 	Roles       *meaning.Assignment // of Table, for a preset; may be nil
 	List        *List               // nil unless the file is a list of people
 
-	// Pinned sets Subjects for a FHIR file. Spellings then says which text is stored for each of their references.
+	// Pinned sets Subjects for a FHIR file. Spellings then says which text is stored for each of their references,
+	// and Numbers which for each of their Patients.
 	Subjects  *FHIRSubjects
 	Spellings map[string]string
+	Numbers   map[string]FHIRNumber
 
 	Charset   source.Charset  // as an earlier pass has found it
 	keys      []string        // JSON keys found by an earlier pass
@@ -74,7 +76,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	f := &File{
 		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
 		table: cfg.Table, container: cfg.Container, documents: cfg.documents, usual: cfg.Usual,
-		spellings: cfg.Spellings, ranges: cfg.ranges(), FlagScope: cfg.FlagScope,
+		spellings: cfg.Spellings, numbers: cfg.Numbers, ranges: cfg.ranges(), FlagScope: cfg.FlagScope,
 	}
 
 	var err error

@@ -39,6 +39,8 @@ type Options struct {
 
 	FHIRBase      string // the base URLs of the source's own server, with | between them, or "none"
 	FHIRContained string // "id" or "identifier": what names a contained patient
+	FHIRSystem    string // the names of the system of the source's patient numbers, with | between them
+	FHIREarlier   string // "keep" or "ignore": whether stored numbers may be identifiers of other systems
 
 	EscapesResolved bool // the caller has dealt with escapes outside quotes, so none are detected
 	DetectPreset    bool // the file is meant for a table of results
@@ -194,6 +196,8 @@ func (o *Options) fields() map[string]*string {
 		"preset":           &o.Preset,
 		"fhir_base":        &o.FHIRBase,
 		"fhir_contained":   &o.FHIRContained,
+		"fhir_system":      &o.FHIRSystem,
+		"fhir_earlier":     &o.FHIREarlier,
 		"delimiter":        &o.Delimiter,
 		"quote":            &o.Quote,
 		"escape":           &o.Escape,

@@ -113,6 +113,14 @@ var table = []Option{
 		Meaning: "what tells the patients apart that FHIR Observations contain",
 	},
 	{
+		Name: "fhir_system", Group: Layout, Example: "urn:oid:1.2.3", Default: "the source's, or the only one",
+		Meaning: "the system of the FHIR identifiers that are the source's patient numbers, or the word none",
+	},
+	{
+		Name: "fhir_earlier", Group: Layout, Values: []string{"keep", "ignore"}, Default: "keep, or asked if in doubt",
+		Meaning: "whether patients whom earlier files have stored under an identifier of another system keep that",
+	},
+	{
 		Name: "encoding", Group: Layout, Example: "windows-1250", Default: "UTF-8, or else the source's",
 		Meaning: "the character set or code page of a text file",
 	},

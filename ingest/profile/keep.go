@@ -91,13 +91,19 @@ func (rs Records) KeepHabits(ctx context.Context, t *schema.Table, source string
 	}
 }
 
-// KeepServers records the FHIR servers of a source, which may be empty. They outlast its files, as its wishes do.
-func (rs Records) KeepServers(ctx context.Context, t *schema.Table, source string, servers []string) (err error) {
+// KeepFHIR edits what is recorded of a source's FHIR server and identifier system. That outlasts its files, as its
+// wishes do. The source may be empty.
+func (rs Records) KeepFHIR(
+	ctx context.Context, t *schema.Table, source string, edit func(*fhir.Record) (changed bool, _ error),
+) (err error) {
 	const maxAttempts = 3
 	for range maxAttempts {
 		doc, body, damage := recordDocumentOf(rs.Receipts.Snapshot(), t, source)
-		if damage != nil || !doc.Replace(servers) {
+		if damage != nil {
 			return damage
+		}
+		if changed, err := edit(&doc.Record); !changed || err != nil {
+			return err
 		}
 		if err = rs.saveRecordDocument(ctx, t, source, body, doc); !errs.Is(err, errs.Conflict) {
 			break

@@ -25,7 +25,7 @@ var (
 	// value of thousands is none.
 	recalledOptions = []string{
 		"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "exports", "fhir_contained", "thousands",
-		"flags",
+		"flags", "fhir_earlier",
 	}
 	// watchedOptions describe one file. If the next lacks one and is read otherwise for that, it gets a warning.
 	watchedOptions = []string{
@@ -85,6 +85,7 @@ func (m *Memory) Apply(input *dialect.Config, isStanding bool) {
 
 	usual := dialect.ParseOptions(func(name string) string {
 		applies := name == "tz" || name == "subseconds" || name == "flags" || name == "fhir_contained" ||
+			name == "fhir_earlier" ||
 			(name == "null" || name == "quoted_null" || name == "thousands") && input.Format != source.Parquet
 		if !applies || given[name] != "" || m.Record.Options[name] == "" {
 			return ""

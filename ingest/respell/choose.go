@@ -25,14 +25,38 @@ type Load struct {
 	Options  *dialect.Options
 	Subjects *dialect.FHIRSubjects
 	IsErased func(identifier string) bool // nil if nobody can be
+	// HasFHIRFiles reports whether the source has delivered FHIR before.
+	HasFHIRFiles func(context.Context) bool
 }
 
 // Choice says how to store the patients of a file.
 type Choice struct {
-	Spellings map[string]string // for dialect.Config
-	Servers   []string          // for the source's record, once the file is committed
+	// These are for dialect.Config.
+	Spellings map[string]string
+	Numbers   map[string]dialect.FHIRNumber
+	// ChangesNumbers says that Numbers differ from the provisional ones, with which the file was examined.
+	ChangesNumbers bool
+
+	// These are for the source's record; see Choice.Record.
+	Servers, Systems []string
+	OtherSystems     bool
+	declaresSystem   bool
 
 	Warnings, Notes []string // they quote no identifier
+}
+
+// Record puts the choice into the source's record, and reports whether that has changed.
+func (c *Choice) Record(r *fhir.Record) (changed bool, _ error) {
+	changed = c.Servers != nil && r.Replace(c.Servers)
+	if c.Systems == nil || slices.Equal(r.Systems, c.Systems) {
+		return changed, nil
+	}
+	if r.Systems != nil && !c.declaresSystem {
+		return false, errs.New(errs.Meaning, "ambiguous-file", "another file of this source has just been loaded with "+
+			"another identifier system; nothing was loaded").WithHint("send the file again")
+	}
+	r.Systems, r.OtherSystems = c.Systems, c.OtherSystems
+	return true, nil
 }
 
 func canonical(identifier string) string { return string(subject.Canonical([]byte(identifier))) }
@@ -67,9 +91,15 @@ func (l *Load) Choose(ctx context.Context) (*Choice, error) {
 		}
 	}
 
+	c.declaresSystem = l.Options.FHIRSystem != ""
+	if err := c.chooseNumbers(ctx); err != nil {
+		return nil, err
+	}
+
 	if k.versions || c.hasSeveral {
 		c.Warnings = append(c.Warnings, "some of this source's patients are stored with a version or under several "+
-			"references, so queries count them twice; have a steward merge them, as in /docs/upgrading#finish-the-upgrade")
+			"references, so queries count them twice; have a steward merge them, as in "+
+			"/docs/upgrading#finish-the-upgrade")
 	}
 	return &c.Choice, nil
 }
@@ -81,6 +111,8 @@ type chooser struct {
 
 	inThisFile spellings
 	hasSeveral bool // some patient is stored under several spellings
+
+	hasOtherNumbers bool // some patient is known under another identifier than the current one
 }
 
 // chooseServers sets Servers to those that the source's relative references lead to. A file does not say which that is,

@@ -4,6 +4,9 @@
 // stored references as they stood, and CSV files and statements still do. So [Choose] first looks for a spelling under
 // which the patient is erased, listed or stored already, and keeps that. No patient is split and no wish is lifted.
 //
+// A patient whom a line names by identifiers is stored under the one in the source's system (system.go), unless an
+// earlier version has stored another (number.go).
+//
 // That reads the identifiers of the source's stored rows once for each file. The package only reads, checks no rights,
 // and runs no goroutines.
 //

@@ -13,11 +13,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// spellings has identifiers by the patient that they name, whatever their server. A reference to a contained patient is
-// listed under itself.
+// spellings has identifiers by the patient that they name, whatever their server. Any other identifier is listed under
+// itself.
 type spellings map[string][]string
 
-func keyOf(identifier string) (key string, ok bool) {
+func (s spellings) has(identifier string) bool {
+	key, _ := keyOf(identifier)
+	return slices.Contains(s[key], identifier)
+}
+
+func keyOf(identifier string) (key string, isReference bool) {
 	if r, ok := fhir.Parse(identifier); ok {
 		return r.Patient, true
 	}
@@ -36,7 +41,7 @@ type known struct {
 }
 
 func (k *known) add(to spellings, identifier string) {
-	if key, ok := keyOf(identifier); ok && k.inFile[key] && !slices.Contains(to[key], identifier) {
+	if key, _ := keyOf(identifier); k.inFile[key] && !slices.Contains(to[key], identifier) {
 		to[key] = append(to[key], identifier)
 	}
 }
@@ -53,17 +58,28 @@ func (l *Load) readKnown(ctx context.Context) (*known, error) {
 			k.inFile[key] = true
 		}
 	}
+	for _, p := range l.Subjects.Patients {
+		for _, id := range p.Identifiers {
+			if key, _ := keyOf(canonical(id.Value)); len(p.Identifiers) > 1 { // otherwise there is no choice
+				k.inFile[key] = true
+			}
+		}
+	}
 	if len(k.inFile) == 0 {
 		return k, nil
 	}
 
+	hasNumbers := len(l.Subjects.Patients) > 0
 	for _, t := range l.Lists.Snap.Tables() {
 		column := t.ColumnByID(t.Subject.Column)
 		if l.isTarget(t) && t.Column(l.Subjects.Column) >= 0 {
 			column = t.Column(l.Subjects.Column)
 		}
 		isOriginal := !t.IsAttached() && !t.FromProtected || l.isTarget(t)
-		if column >= 0 && isOriginal && t.Columns[column].Type.Class() == schema.ClassBytes {
+		if column < 0 || !isOriginal {
+			continue
+		}
+		if mayHoldReferences := t.Columns[column].Type.Class() == schema.ClassBytes; mayHoldReferences || hasNumbers {
 			if err := l.readStored(ctx, t, t.Columns[column].ID, k); err != nil {
 				return nil, fmt.Errorf("read the patients of table %q: %w", t.Name, err)
 			}

@@ -15,6 +15,12 @@ type Record struct {
 	Servers []string `json:"fhir_servers,omitzero"`
 	// Former has those that were replaced. Their patients' rows are still stored, so wishes go on following them.
 	Former []string `json:"fhir_former_servers,omitempty"`
+
+	// Systems has the names of the one identifier system that numbers the source's patients. The empty name stands for
+	// identifiers without a system.
+	Systems []string `json:"fhir_systems,omitempty"`
+	// OtherSystems says that files were loaded before Systems was recorded, so stored numbers may be from any system.
+	OtherSystems bool `json:"fhir_other_systems,omitempty"`
 }
 
 // Replace sets Servers, and reports whether they have changed.

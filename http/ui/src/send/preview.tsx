@@ -52,7 +52,7 @@ export const readingFields: [name: string, label: string, choices?: Choice[]][] 
 ];
 
 /** These have no field: only the answer to a question sets them. */
-const answers = [["decimals"], ["date_formats"]];
+const answers = [["decimals"], ["date_formats"], ["fhir_system"], ["fhir_earlier"]];
 
 export const readingOptions = (): Params =>
   Object.fromEntries([...readingFields, ...answers].map(([name]) => [name, route.value.params[name]]));

@@ -16,8 +16,8 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 		if !l.isRolling(ctx, req) {
 			r, err := l.runLoad(ctx, req)
 			if err == nil && r.List != nil {
-				if note := l.rewriter.ListMergedNumbers(ctx, r.DeliveryID); note != "" {
-					r.Warnings = append(r.Warnings, note)
+				for _, w := range l.rewriter.FollowOptOuts(ctx, r.DeliveryID) {
+					r.Warnings = append(r.Warnings, w.Message)
 				}
 			}
 			return r, err

@@ -142,7 +142,7 @@ func assemble(cfg Config) *Loader {
 	l := &Loader{cfg: cfg}
 
 	l.writer = write.New(write.Config{
-		Store: cfg.Store, Snapshot: cfg.Catalog.Snapshot, Sort: cfg.sort(),
+		Store: cfg.Store, Snapshot: cfg.Catalog.Snapshot, Catalog: cfg.Catalog, Sort: cfg.sort(),
 		Mirror: cfg.Mirror, Copies: cfg.Copies, Ack: cfg.Ack, Transient: cfg.Transient, KeepsCold: cfg.KeepsCold,
 		ListEffect: cfg.ListEffect, WithoutLiterals: cfg.WithoutLiterals, Logger: cfg.Logger,
 	})
@@ -150,6 +150,9 @@ func assemble(cfg Config) *Loader {
 	commits := txn.Config{Catalog: cfg.Catalog, Writer: l.writer, Pieces: cfg.Pieces}
 	commits.BeforeExchange = func(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error {
 		return l.rewriter.CarryOptOuts(ctx, t, cmd, mixUp)
+	}
+	commits.BeforeCommit = func(ctx context.Context, cmd catalog.Command) (txn.Addition, error) {
+		return l.rewriter.FollowSimilar(ctx, cmd)
 	}
 	l.committer = txn.New(commits)
 

@@ -24,6 +24,7 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.scheduler.Run(ctx) })
 	n.wg.Go(func() { n.eraser.Run(ctx) })
 	n.wg.Go(func() { n.compareStaleKeys(ctx) })
+	n.wg.Go(func() { n.checkSimilarNumbers(ctx) })
 	n.wg.Go(func() { n.expireCatalogCopy(ctx) })
 	n.wg.Go(func() { n.mailAwaiting(ctx) })
 	n.wg.Go(func() { n.sendAccountMails(ctx) })

@@ -21,6 +21,7 @@ type eraseFlags struct {
 	subjectFlags
 	dryRun, yes, noWait bool
 	twins, otherNumbers bool
+	asWritten           bool
 	format              string
 }
 
@@ -36,6 +37,9 @@ until no query shows the people, and prints the report; 'assay erasure' shows it
 If a patient's number was changed, the dry run names the other numbers. Their rows stay unless you
 add --other-numbers, which --yes does not imply.
 
+If nobody has a number, but a stored one differs from it only in leading zeros, case or blanks, the
+erasure is refused. Correct the number, or confirm it with --as-written.
+
 --file reads one identifier per line, or a CSV file or workbook with the headings identifier and
 source. Unlike arguments, a file stays out of the shell's history.`,
 		Example: `  assay erase P1042 P2077 --source H0042 --dry-run
@@ -49,6 +53,8 @@ source. Unlike arguments, a file stays out of the shell's history.`,
 	cmd.Flags().BoolVar(&f.twins, "twins", false, "also erase under the sources that differ only in case or blanks")
 	cmd.Flags().BoolVar(&f.otherNumbers, "other-numbers", false,
 		"also erase the numbers that these patients have had before or since")
+	cmd.Flags().BoolVar(&f.asWritten, "as-written", false,
+		"erase numbers that nobody has, although stored ones are spelled nearly the same")
 	cli.FormatFlag(cmd, &f.format)
 
 	cmd.RunE = ec.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
@@ -70,6 +76,7 @@ func (ec eraseCmd) run(ctx context.Context, c *client.Client, f *eraseFlags, arg
 	}
 	for i := range list.subjects {
 		list.subjects[i].Twins, list.subjects[i].OtherNumbers = f.twins, f.otherNumbers
+		list.subjects[i].AsWritten = f.asWritten
 	}
 
 	// Even with --yes, since only a dry run reveals a mistyped identifier.
@@ -77,9 +84,12 @@ func (ec eraseCmd) run(ctx context.Context, c *client.Client, f *eraseFlags, arg
 	if err != nil {
 		return err
 	}
-	switch unmatched := describeUnmatched(plan, list); {
+	switch unmatched := describeUnmatched(plan, list) + describeSimilar(plan, list); {
 	case f.dryRun:
 		return printErasure(ec.term, f.format, plan, unmatched+describeOtherNumbers(plan, list))
+	case len(plan.Similar) > 0:
+		fmt.Fprint(ec.term.Err, describeSimilar(plan, list))
+		return errors.New("nothing was erased; correct the list, or add --as-written")
 	case f.yes:
 		fmt.Fprint(ec.term.Err, unmatched)
 	default:
@@ -107,6 +117,19 @@ func describeUnmatched(plan *client.Erasure, list *subjectList) string {
 	}
 	return fmt.Sprintf("Found nowhere: %s. An erasure still keeps them out of later loads.\n",
 		list.locate(plan.Unmatched))
+}
+
+// describeSimilar names the stored numbers that the server has shown.
+func describeSimilar(plan *client.Erasure, list *subjectList) (text string) {
+	for _, similar := range plan.Similar {
+		stored := "a stored number"
+		if similar.Identifier != "" {
+			stored = fmt.Sprintf("the stored number %q", similar.Identifier)
+		}
+		text += fmt.Sprintf("Nobody has the number %q, but %s differs only in leading zeros, case or blanks. "+
+			"Correct it, or add --as-written.\n", list.subjects[similar.Position-1].Identifier, stored)
+	}
+	return text
 }
 
 // describeOtherNumbers names them, which only a dry run may.

@@ -131,7 +131,7 @@ func printErasedTables(term cli.Terminal, tables []client.ErasureTable, keepsHis
 	}
 
 	fmt.Fprintln(term.Out)
-	header := []string{"table", "rows", "rejects", "deliveries", "held", "history given up"}
+	header := []string{"table", "rows", "earlier versions", "rejects", "deliveries", "held", "history given up"}
 	return cli.PrintList(term, "table", tables, header, func(t client.ErasureTable) []any {
 		history := "none"
 		if t.Deliveries+t.Versions > 0 && !keepsHistory {
@@ -140,6 +140,6 @@ func printErasedTables(term cli.Terminal, tables []client.ErasureTable, keepsHis
 		if t.Versions > 0 && !keepsHistory {
 			history += "; restoring " + plural.Count(t.Versions, "earlier delivery")
 		}
-		return []any{t.Name, t.Rows, t.Rejects, t.Deliveries, t.Held, history}
+		return []any{t.Name, t.Rows, t.EarlierRows, t.Rejects, t.Deliveries, t.Held, history}
 	})
 }

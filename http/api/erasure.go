@@ -14,4 +14,6 @@ type ErasureSubject struct {
 	Twins bool `json:"twins,omitempty"`
 	// OtherNumbers also erases the numbers from which, or to which, all rows of this one have moved.
 	OtherNumbers bool `json:"other_numbers,omitempty"`
+	// AsWritten confirms an identifier that nobody has, although a stored one differs only in zeros, case or blanks.
+	AsWritten bool `json:"as_written,omitempty"`
 }

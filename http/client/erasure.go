@@ -25,10 +25,17 @@ type Erasure struct {
 	Places       []ErasurePlace `json:"places"`
 	Error        string         `json:"error,omitempty"` // why the last attempt stopped; it is repeated
 
-	OtherNumbers []ErasureNumber `json:"other_numbers,omitempty"` // in a dry run
-	OthersErased int             `json:"other_numbers_erased,omitempty"`
-	OthersRemain int             `json:"other_numbers_remaining,omitempty"`
-	OthersIn     []string        `json:"other_numbers_in,omitempty"` // the tables with rows under the remaining ones
+	Similar      []ErasureSimilar `json:"similar,omitempty"`       // in a dry run
+	OtherNumbers []ErasureNumber  `json:"other_numbers,omitempty"` // in a dry run
+	OthersErased int              `json:"other_numbers_erased,omitempty"`
+	OthersRemain int              `json:"other_numbers_remaining,omitempty"`
+	OthersIn     []string         `json:"other_numbers_in,omitempty"` // the tables with rows under the remaining ones
+}
+
+// ErasureSimilar is a stored number that differs only in leading zeros, case or blanks from a subject who has no rows.
+type ErasureSimilar struct {
+	Position   int    `json:"position"`             // of the subject in the request, from 1
+	Identifier string `json:"identifier,omitempty"` // only for those who read it in clear
 }
 
 // ErasureNumber is a number that a subject has had before or since.
@@ -47,6 +54,8 @@ type ErasureTable struct {
 	Deliveries int64  `json:"deliveries"` // live ones that are rewritten
 	Held       int64  `json:"held"`       // held ones that are rewritten
 	Versions   int64  `json:"versions"`   // earlier deliveries that can no longer be restored
+
+	EarlierRows int64 `json:"earlier_rows"` // superseded, updated and deleted versions of results
 }
 
 // ErasurePlace is somewhere that data about a person can be.

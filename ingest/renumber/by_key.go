@@ -31,27 +31,36 @@ func (f *Finder) earlierByKey(ctx context.Context, h *History, e *Earlier) error
 
 // sharedResults returns all versions of the results that have had both a wanted patient and another one.
 // The versions before and after a commit that Finder.mixUps lists count as different results.
-func (f *Finder) sharedResults(ctx context.Context, h *History) (map[version][]row, error) {
-	whole := f.keyHasSubject()
-	results := map[version][]row{}
-	err := f.eachRowOf(ctx, h.suspects, whole, func(r row) {
-		if id := resultOf(r, whole); id != (version{}) && f.Wanted(r.Patient) {
-			results[id] = nil
+func (f *Finder) sharedResults(ctx context.Context, h *History) (_ map[version][]row, err error) {
+	if h.shared == nil {
+		if h.shared, err = f.readSharedResults(ctx, h); err != nil {
+			return nil, err
 		}
-	})
+	}
+	return f.splitAtMixUps(h.shared), nil
+}
+
+func (f *Finder) readSharedResults(ctx context.Context, h *History) (map[version][]row, error) {
+	whole := f.keyHasSubject()
+	results, err := f.unsettledResults(ctx, h.shelved)
 	if err != nil {
 		return nil, err
 	}
+	err = f.eachRowOf(ctx, h.suspects, whole, f.Wanted, func(r row) { results[resultOf(r, whole)] = nil })
+	if err != nil {
+		return nil, err
+	}
+	delete(results, version{}) // rows without a key
 
 	// The other periods are read only for a result that has had two patients, which is rare.
-	others := slices.DeleteFunc(slices.Clone(h.all), func(d *catalog.Delivery) bool {
-		return slices.Contains(h.suspects, d)
-	})
-	for _, deliveries := range [][]*catalog.Delivery{h.suspects, others} {
+	first := slices.Concat(h.suspects, h.shelved)
+	isFirst := func(d *catalog.Delivery) bool { return slices.Contains(first, d) }
+	others := slices.DeleteFunc(slices.Clone(h.all), isFirst)
+	for _, deliveries := range [][]*catalog.Delivery{first, others} {
 		if len(results) == 0 {
-			return nil, nil
+			break
 		}
-		err := f.eachRowOf(ctx, deliveries, whole, func(r row) {
+		err := f.eachRowOf(ctx, deliveries, whole, nil, func(r row) {
 			id := resultOf(r, whole)
 			if rows, ok := results[id]; ok {
 				results[id] = append(rows, r)
@@ -64,7 +73,42 @@ func (f *Finder) sharedResults(ctx context.Context, h *History) (map[version][]r
 			return !slices.ContainsFunc(rows, func(r row) bool { return !f.Wanted(r.Patient) })
 		})
 	}
-	return f.splitAtMixUps(results), nil
+	return results, nil
+}
+
+// unsettledResults returns the wanted patients' results in History.shelved that may have had another patient, without
+// their rows. That leaves out a result that counts for a wanted patient, and has no other patient on a shelf.
+func (f *Finder) unsettledResults(ctx context.Context, deliveries []*catalog.Delivery) (map[version][]row, error) {
+	whole := f.keyHasSubject()
+	isSettled := map[version]bool{}
+	err := f.eachRowOf(ctx, deliveries, whole, f.Wanted, func(r row) {
+		id := resultOf(r, whole)
+		isSettled[id] = isSettled[id] || r.shelf == schema.Current
+	})
+	if err != nil || len(isSettled) == 0 {
+		return map[version][]row{}, err
+	}
+
+	isOther := func(p Patient) bool { return !f.Wanted(p) }
+	for _, d := range deliveries {
+		shelves := slices.DeleteFunc(f.Snap.RowsOf(d.ID), func(s schema.Segment) bool { return !s.IsShelved() })
+		err := f.eachRow(ctx, f.definitionOf(d), shelves, whole, isOther, func(r row) {
+			if id := resultOf(r, whole); isSettled[id] {
+				isSettled[id] = false
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	results := map[version][]row{}
+	for id, settled := range isSettled {
+		if !settled {
+			results[id] = nil
+		}
+	}
+	return results, nil
 }
 
 // resultOf returns what the versions of a result have in common. If the subject is a part of the key, the rest of the

@@ -10,129 +10,35 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// group is some rows before a statement, and the rows that have taken their place. Nothing tells which became which.
-type group struct{ before, after []row }
-
-func contentOf(r row) version { return version{Patient: r.Patient, content: r.content} }
-
-// difference returns the rows that count in only one of two versions of a delivery, in the smallest groups it can.
-func (f *Finder) difference(ctx context.Context, t *schema.Table, before, after []schema.Segment) ([]group, error) {
-	gone := map[version][]row{}
-	err := f.eachRow(ctx, t, currentOnlyIn(before, after), true, func(r row) {
-		gone[contentOf(r)] = append(gone[contentOf(r)], r)
-	})
-	if err != nil {
-		return nil, err
+func (f *Finder) isUpdate(d *catalog.Delivery) bool {
+	if d.Changed.IsZero() || len(d.Replaced) != 1 {
+		return false
 	}
-
-	var all group
-	err = f.eachRow(ctx, t, currentOnlyIn(after, before), true, func(r row) {
-		if same := gone[contentOf(r)]; len(same) > 0 {
-			gone[contentOf(r)] = same[1:]
-		} else {
-			all.after = append(all.after, r)
-		}
-	})
-	for _, rows := range gone {
-		all.before = append(all.before, rows...)
-	}
-	return splitByPatient(all.splitByCells(len(t.Columns))), err
+	change, _ := f.Snap.Change(d.Changed)
+	return change.Kind == "update"
 }
 
-// splitByCells divides rows by the columns that the statement has left alone, which are those without a new value.
-func (g group) splitByCells(columns int) []group {
-	var kept []int
-	for column := range columns {
-		counts := map[uint64]int{}
-		for _, r := range g.before {
-			counts[r.cells[column]]++
-		}
-		hasNewValue := false
-		for _, r := range g.after {
-			counts[r.cells[column]]--
-			hasNewValue = hasNewValue || counts[r.cells[column]] < 0
-		}
-		if !hasNewValue {
-			kept = append(kept, column)
-		}
+// updatedFrom returns the delivery from which an UPDATE has made another. It is nil if that has expired.
+func (f *Finder) updatedFrom(d *catalog.Delivery) *catalog.Delivery {
+	if !f.isUpdate(d) {
+		return nil
 	}
-
-	signature := func(r row) (sum uint64) {
-		for _, column := range kept {
-			sum += r.cells[column]
-		}
-		return sum
+	if old, ok := f.Snap.Delivery(d.Replaced[0]); ok && !old.Purged {
+		return old
 	}
-	return split(g, signature, signature)
-}
-
-// splitByPatient divides rows with equal cells. If another row shows that 7 has become 007, so has this one. Without
-// such a row, a patient is taken to have kept the number.
-func splitByPatient(groups []group) (out []group) {
-	became := map[Patient]Patient{}
-	for _, g := range groups {
-		if g.isPlain() {
-			became[g.before[0].Patient] = g.after[0].Patient
-		}
-	}
-
-	expected := func(r row) Patient { return cmp.Or(became[r.Patient], r.Patient) }
-	for _, g := range groups {
-		var rest group
-		for _, part := range split(g, expected, func(r row) Patient { return r.Patient }) {
-			if len(part.before) == len(part.after) {
-				out = append(out, part)
-				continue
-			}
-			rest.before = append(rest.before, part.before...)
-			rest.after = append(rest.after, part.after...)
-		}
-		if len(rest.before) > 0 && len(rest.after) > 0 {
-			out = append(out, rest)
-		}
-	}
-	return out
-}
-
-func split[K comparable](g group, keyBefore, keyAfter func(row) K) []group {
-	parts := map[K]group{}
-	for _, r := range g.before {
-		part := parts[keyBefore(r)]
-		part.before = append(part.before, r)
-		parts[keyBefore(r)] = part
-	}
-	for _, r := range g.after {
-		part := parts[keyAfter(r)]
-		part.after = append(part.after, r)
-		parts[keyAfter(r)] = part
-	}
-	return slices.Collect(maps.Values(parts))
-}
-
-// isPlain reports whether the group takes the rows of one patient to one patient.
-func (g group) isPlain() bool {
-	return len(g.before) == len(g.after) && hasOnePatient(g.before) && hasOnePatient(g.after)
-}
-
-func hasOnePatient(rows []row) bool {
-	return len(rows) > 0 && !slices.ContainsFunc(rows, func(r row) bool { return r.Patient != rows[0].Patient })
-}
-
-func countRows(rows []row, test func(row) bool) (n int) {
-	for _, r := range rows {
-		if test(r) {
-			n++
-		}
-	}
-	return n
+	return nil
 }
 
 // eachUpdate visits the UPDATEs that are still in force, the latest first, with the delivery before and after each.
-// It skips those that Finder.mixUps lists.
+// It skips those that Finder.mixUps lists, and those that concern no wanted patient. others returns further patients
+// whose changed rows are needed, even if they have kept their number.
 func (f *Finder) eachUpdate(
-	ctx context.Context, h *History, visit func(old, updated *catalog.Delivery, changed []group),
+	ctx context.Context, h *History, others func(updated *catalog.Delivery) map[Patient]bool,
+	visit func(old, updated *catalog.Delivery, changed []group),
 ) error {
-	updates := slices.DeleteFunc(slices.Clone(h.suspects), func(d *catalog.Delivery) bool { return !f.isUpdate(d) })
+	updates := slices.DeleteFunc(slices.Clone(h.suspects), func(d *catalog.Delivery) bool {
+		return f.updatedFrom(d) == nil
+	})
 	slices.SortFunc(updates, func(a, b *catalog.Delivery) int {
 		first, _ := f.Snap.Change(a.Changed)
 		second, _ := f.Snap.Change(b.Changed)
@@ -141,14 +47,20 @@ func (f *Finder) eachUpdate(
 
 	mixUps := f.mixUps()
 	for _, d := range updates {
-		old, ok := f.Snap.Delivery(d.Replaced[0])
-		if !ok || old.Purged || old.Superseded != d.ID { // it has expired, or the statement was reverted
+		old := f.updatedFrom(d)
+		rec, err := f.recordOrWorkOut(ctx, old, d) // without one, even a skipped statement keeps its period suspect
+		if err != nil {
+			return err
+		}
+		if isReverted := old.Superseded != d.ID; isReverted || slices.Contains(mixUps, old.Removed) {
 			continue
 		}
-		if slices.Contains(mixUps, old.Removed) {
+
+		followed := others(d)
+		if len(followed) == 0 && !f.mayConcern(rec) {
 			continue
 		}
-		groups, err := f.difference(ctx, f.definitionOf(old), f.Snap.RowsOf(old.ID), f.Snap.RowsOf(d.ID))
+		groups, err := f.changesOf(ctx, f.comparisonOf(old, d), rec, followed)
 		if err != nil {
 			return err
 		}
@@ -157,10 +69,47 @@ func (f *Finder) eachUpdate(
 	return nil
 }
 
+// changesOf is difference for the wanted patients and some others. It uses a record to read only their partners.
+func (f *Finder) changesOf(ctx context.Context, c comparison, rec *record, others map[Patient]bool) ([]group, error) {
+	followed := func(p Patient) bool { return others[p] || f.Wanted(p) }
+	if rec.Any {
+		return f.difference(ctx, c, followed, nil)
+	}
+
+	numbers := maps.Clone(f.wantedHashes())
+	if f.Identifiers == nil && !rec.isEmpty() {
+		err := f.eachRow(ctx, c.table, slices.Concat(c.sides[:]...), false, f.Wanted, func(r row) {
+			numbers[f.hash(r.Identifier)] = true
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	for p := range others {
+		numbers[f.hash(p.Identifier)] = true
+	}
+
+	involved := rec.linkedTo(numbers)
+	for p := range others {
+		involved[f.hash(p.Identifier)] = true
+	}
+	if len(involved) == 0 {
+		return nil, nil
+	}
+	return f.difference(ctx, c, followed, func(p Patient) bool { return involved[f.hash(p.Identifier)] })
+}
+
 // earlierByUpdate walks back through the UPDATEs of each file.
 func (f *Finder) earlierByUpdate(ctx context.Context, h *History, e *Earlier) error {
 	fates := map[schema.ID]map[version]bool{} // by file: whether a changed row has ended up with a wanted patient
-	return f.eachUpdate(ctx, h, func(old, d *catalog.Delivery, groups []group) {
+	patientsWithFates := func(d *catalog.Delivery) map[Patient]bool {
+		patients := map[Patient]bool{}
+		for v := range fates[f.Snap.FirstVersion(d).ID] {
+			patients[v.Patient] = true
+		}
+		return patients
+	}
+	return f.eachUpdate(ctx, h, patientsWithFates, func(old, d *catalog.Delivery, groups []group) {
 		t := f.definitionOf(old)
 		file := f.Snap.FirstVersion(d).ID
 		later := fates[file]

@@ -16,12 +16,16 @@ import (
 func (f *Finder) Locate(
 	ctx context.Context, e *Earlier, seg schema.Segment,
 ) (positions []int64, fingerprints []string, _ error) {
+	isEarlierNumber := func(p Patient) bool {
+		_, ok := e.Numbers[p]
+		return ok
+	}
 	for i, p := range seg.Parts {
 		if p.Live && seg.Removed == 0 && !seg.IsShelved() { // these rows count, so none is an earlier one
 			continue
 		}
 		for _, t := range e.definitions[catalog.Slot{Source: p.Source, Period: p.Period}] {
-			err := f.eachVersion(ctx, t, seg, i, func(position int64, byKey, byContent version) {
+			err := f.eachVersion(ctx, t, seg, i, isEarlierNumber, func(position int64, byKey, byContent version) {
 				if e.versions[byKey] {
 					fingerprints = append(fingerprints, byKey.fingerprint())
 				}
@@ -50,7 +54,7 @@ func (f *Finder) Recognize(
 		if d, ok := f.Snap.Delivery(p.Delivery); ok {
 			t = f.definitionOf(d)
 		}
-		err := f.eachVersion(ctx, t, seg, i, func(position int64, byKey, byContent version) {
+		err := f.eachVersion(ctx, t, seg, i, nil, func(position int64, byKey, byContent version) {
 			if isErased(byKey.fingerprint()) || isErased(byContent.fingerprint()) {
 				positions = append(positions, position)
 			}
@@ -65,7 +69,7 @@ func (f *Finder) Recognize(
 // eachVersion visits the rows of one part of a segment, except the keys that an erasure has left. byKey is zero for a
 // row without a key.
 func (f *Finder) eachVersion(
-	ctx context.Context, t *schema.Table, seg schema.Segment, part int,
+	ctx context.Context, t *schema.Table, seg schema.Segment, part int, only func(Patient) bool,
 	visit func(position int64, byKey, byContent version),
 ) error {
 	period := seg.Parts[part].Period
@@ -73,7 +77,7 @@ func (f *Finder) eachVersion(
 	for i := range seg.Parts {
 		seg.Parts[i].Live = i == part
 	}
-	return f.eachRow(ctx, t, []schema.Segment{seg}, true, func(r row) {
+	return f.eachRow(ctx, t, []schema.Segment{seg}, true, only, func(r row) {
 		if r.blank && supersede.KeepsErasedKeys(r.shelf) {
 			return
 		}

@@ -8,10 +8,12 @@ import (
 
 // Merged lists the earlier numbers of the wanted patients that were left without any row, in the sources that pass a
 // test. Rows that have arrived under such a number since do not matter, because a hospital may go on using it.
-// A declared mix-up merges nobody.
-func (f *Finder) Merged(ctx context.Context, concerned func(source string) bool) ([]Patient, error) {
+// histories are those of the same sources. A declared mix-up merges nobody.
+func (f *Finder) Merged(
+	ctx context.Context, histories map[string]*History, concerned func(source string) bool,
+) ([]Patient, error) {
 	movedAt := map[Patient]uint64{}
-	for _, h := range f.Histories(concerned) {
+	for _, h := range histories {
 		earlier, err := f.earlier(ctx, h)
 		if err != nil {
 			return nil, err
@@ -46,10 +48,12 @@ func (f *Finder) keepEmptied(
 			if len(movedAt) == 0 {
 				break
 			}
-			err := f.eachRow(ctx, f.Table, currentOnlyIn(f.Snap.RowsOf(d.ID), nil), false, func(r row) {
-				if at, moved := movedAt[f.Person(r.Patient)]; moved && !f.Snap.LoadedAfter(d.ID, at) {
-					delete(movedAt, f.Person(r.Patient))
-				}
+			hasKeptARow := func(p Patient) bool {
+				at, moved := movedAt[f.Person(p)]
+				return moved && !f.Snap.LoadedAfter(d.ID, at)
+			}
+			err := f.eachRow(ctx, f.Table, currentOnlyIn(f.Snap.RowsOf(d.ID), nil), false, hasKeptARow, func(r row) {
+				delete(movedAt, f.Person(r.Patient))
 			})
 			if err != nil {
 				return err

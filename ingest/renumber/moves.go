@@ -59,15 +59,11 @@ func onlyIn(deliveries, others []*catalog.Delivery) []*catalog.Delivery {
 // movesByKey keeps only the rows of wanted patients in memory, and so reads the rows that leave twice.
 func (f *Finder) movesByKey(ctx context.Context, left, arrived []schema.Segment, visit func(Move)) error {
 	wanted, next := map[string]bool{}, map[string]Patient{}
-	err := f.eachRow(ctx, f.Table, left, false, func(r row) {
-		if f.Wanted(r.Patient) {
-			wanted[r.key] = true
-		}
-	})
+	err := f.eachRow(ctx, f.Table, left, false, f.Wanted, func(r row) { wanted[r.key] = true })
 	if err != nil {
 		return err
 	}
-	err = f.eachRow(ctx, f.Table, arrived, false, func(r row) {
+	err = f.eachRow(ctx, f.Table, arrived, false, nil, func(r row) {
 		if wanted[r.key] || f.Wanted(r.Patient) {
 			next[r.key] = r.Patient
 		}
@@ -75,7 +71,7 @@ func (f *Finder) movesByKey(ctx context.Context, left, arrived []schema.Segment,
 	if err != nil || len(next) == 0 {
 		return err
 	}
-	return f.eachRow(ctx, f.Table, left, false, func(r row) {
+	return f.eachRow(ctx, f.Table, left, false, nil, func(r row) {
 		if to, ok := next[r.key]; ok && to != r.Patient {
 			visit(Move{From: r.Patient, To: to, Key: strings.ReplaceAll(r.key, keySeparator, "-")})
 		}
@@ -83,7 +79,7 @@ func (f *Finder) movesByKey(ctx context.Context, left, arrived []schema.Segment,
 }
 
 func (f *Finder) movesByCells(ctx context.Context, left, arrived []schema.Segment, visit func(Move)) error {
-	groups, err := f.difference(ctx, f.Table, left, arrived)
+	groups, err := f.difference(ctx, compare(f.Table, left, arrived), f.Wanted, nil)
 	isWanted := func(r row) bool { return f.Wanted(r.Patient) }
 	for _, g := range groups {
 		var to Patient
@@ -109,7 +105,7 @@ func (f *Finder) EachPatient(ctx context.Context, concerned func(source string) 
 		}
 		for _, d := range f.Snap.LiveDeliveries(f.Table.ID, source) {
 			current := currentOnlyIn(f.Snap.RowsOf(d.ID), nil)
-			if err := f.eachRow(ctx, f.Table, current, false, func(r row) { visit(r.Patient) }); err != nil {
+			if err := f.eachRow(ctx, f.Table, current, false, nil, func(r row) { visit(r.Patient) }); err != nil {
 				return err
 			}
 		}

@@ -18,15 +18,23 @@ import (
 // Patient is a canonical identifier with the source of its row. The identifier is empty if the row names nobody.
 type Patient struct{ Source, Identifier string }
 
-// Finder follows some patients through one table.
+// Finder follows some patients through one table. It is not safe for concurrent use.
 type Finder struct {
 	// Read is stored.Rows.Read.
-	Read   func(context.Context, *schema.Table, []uint32, []schema.Segment, func(*batch.Batch)) error
-	Snap   *catalog.Snapshot
-	Table  *schema.Table // it must have a subject
+	Read  func(context.Context, *schema.Table, []uint32, []schema.Segment, func(*batch.Batch)) error
+	Snap  *catalog.Snapshot
+	Table *schema.Table // it must have a subject
+
 	Wanted func(Patient) bool
+	// Identifiers has the numbers of all wanted patients, or is nil if they are not known. It saves reading rows.
+	Identifiers []string
+
+	Catalog Catalog // has the records of UPDATEs
+	Secret  string  // of HashLabel; may be empty
 
 	followsMixUps bool // see mix_up.go
+	hasher        *hasher
+	hashes        map[numberHash]bool // see wantedHashes
 }
 
 // Cell returns the canonical text of an identifier or a source, which is valid until the vector changes.
@@ -52,13 +60,24 @@ func PatientColumns(t *schema.Table) []uint32 {
 
 // PatientAt returns the patient of a row, given the vectors of PatientColumns.
 func PatientAt(columns []*batch.Vector, row int) Patient {
-	either := func(first, second *batch.Vector) string {
+	return patientAfter(Patient{}, columns, row)
+}
+
+// patientAfter is PatientAt. It reuses the strings of the previous row's patient, which are often the same.
+func patientAfter(previous Patient, columns []*batch.Vector, row int) Patient {
+	either := func(first, second *batch.Vector, previous string) string {
 		if first.IsNull(row) {
-			return string(Cell(second, row))
+			first = second
 		}
-		return string(Cell(first, row))
+		if cell := Cell(first, row); string(cell) != previous {
+			return string(cell)
+		}
+		return previous
 	}
-	return Patient{Identifier: either(columns[0], columns[1]), Source: either(columns[2], columns[3])}
+	return Patient{
+		Identifier: either(columns[0], columns[1], previous.Identifier),
+		Source:     either(columns[2], columns[3], previous.Source),
+	}
 }
 
 // row is what a Finder knows of a stored row.
@@ -112,10 +131,11 @@ func (f *Finder) keyHasSubject() bool {
 	return slices.Contains(f.Table.Key.ColumnIDs(), f.Table.Subject.Column)
 }
 
-// eachRow visits the rows of some segments under a definition. It skips a segment that is lost for good, which nobody
-// else can read either.
+// eachRow visits the rows of some segments under a definition, if their patient passes a test, which may be nil. It
+// skips a segment that is lost for good, which nobody else can read either.
 func (f *Finder) eachRow(
-	ctx context.Context, t *schema.Table, segments []schema.Segment, whole bool, visit func(row),
+	ctx context.Context, t *schema.Table, segments []schema.Segment, whole bool, only func(Patient) bool,
+	visit func(row),
 ) error {
 	patient, key := PatientColumns(t), f.keyIn(t)
 	ids := append(slices.Clone(patient), schema.RowPositionID)
@@ -133,17 +153,21 @@ func (f *Finder) eachRow(
 
 	for _, seg := range segments {
 		err := f.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
-			byID := map[uint32]*batch.Vector{}
-			for i, id := range ids {
-				byID[id] = b.Cols[i].Flatten()
-			}
-			var who []*batch.Vector
-			for _, id := range patient {
-				who = append(who, byID[id])
-			}
-
+			who := vectorsOf(b, ids, patient)
+			var p Patient
+			var byID map[uint32]*batch.Vector // most batches have no row that passes
 			for i := range b.Len {
-				r := row{Patient: PatientAt(who, i), shelf: seg.Shelf(), writer: seg.Delivery, key: keyAt(key, byID, i)}
+				if p = patientAfter(p, who, i); only != nil && !only(p) {
+					continue
+				}
+				if byID == nil {
+					byID = map[uint32]*batch.Vector{}
+					for at, id := range ids {
+						byID[id] = b.Cols[at].Flatten()
+					}
+				}
+
+				r := row{Patient: p, shelf: seg.Shelf(), writer: seg.Delivery, key: keyAt(key, byID, i)}
 				r.position = byID[schema.RowPositionID].Int64(i)
 				if whole {
 					r.hashCells(t, patient, inKey, byID, i)
@@ -156,6 +180,14 @@ func (f *Finder) eachRow(
 		}
 	}
 	return nil
+}
+
+// vectorsOf picks some columns from a batch that has the columns with the given IDs.
+func vectorsOf(b *batch.Batch, ids, picked []uint32) (vectors []*batch.Vector) {
+	for _, id := range picked {
+		vectors = append(vectors, b.Cols[slices.Index(ids, id)])
+	}
+	return vectors
 }
 
 // keySeparator stands between the cells of a key.
@@ -192,10 +224,12 @@ func (r *row) hashCells(
 	}
 }
 
-// eachRowOf visits the rows of some deliveries, on all shelves.
-func (f *Finder) eachRowOf(ctx context.Context, deliveries []*catalog.Delivery, whole bool, visit func(row)) error {
+// eachRowOf is eachRow for the segments of some deliveries, on all shelves.
+func (f *Finder) eachRowOf(
+	ctx context.Context, deliveries []*catalog.Delivery, whole bool, only func(Patient) bool, visit func(row),
+) error {
 	for _, d := range deliveries {
-		err := f.eachRow(ctx, f.definitionOf(d), f.Snap.RowsOf(d.ID), whole, func(r row) {
+		err := f.eachRow(ctx, f.definitionOf(d), f.Snap.RowsOf(d.ID), whole, only, func(r row) {
 			r.delivery = d
 			visit(r)
 		})
@@ -206,21 +240,23 @@ func (f *Finder) eachRowOf(ctx context.Context, deliveries []*catalog.Delivery, 
 	return nil
 }
 
+// identityOf is equal for two segments of deliveries that have the same stored rows.
+func identityOf(s schema.Segment) (id [2]schema.ID) {
+	for _, p := range s.Parts {
+		if p.Live {
+			id = [2]schema.ID{s.ID, p.StoredID()}
+		}
+	}
+	return id
+}
+
 // currentOnlyIn returns the segments with rows that count, unless other segments have the same stored rows.
 func currentOnlyIn(segments, others []schema.Segment) []schema.Segment {
-	identity := func(s schema.Segment) (id [2]schema.ID) {
-		for _, p := range s.Parts {
-			if p.Live {
-				id = [2]schema.ID{s.ID, p.StoredID()}
-			}
-		}
-		return id
-	}
 	shared := map[[2]schema.ID]bool{}
 	for _, s := range others {
-		shared[identity(s)] = true
+		shared[identityOf(s)] = true
 	}
 	return slices.DeleteFunc(slices.Clone(segments), func(s schema.Segment) bool {
-		return s.IsShelved() || shared[identity(s)]
+		return s.IsShelved() || shared[identityOf(s)]
 	})
 }

@@ -28,9 +28,11 @@ func (all departures) add(from, to Patient, at uint64) {
 
 // Successors is the reverse of Merged: it lists the moves that have taken all rows of a wanted patient to another
 // number. A number whose rows have gone to several others has no successor, since it may have stood for several people.
-func (f *Finder) Successors(ctx context.Context, concerned func(source string) bool) (found []Move, _ error) {
+func (f *Finder) Successors(
+	ctx context.Context, histories map[string]*History, concerned func(source string) bool,
+) (found []Move, _ error) {
 	moved, byKey := departures{}, departures{}
-	for _, h := range f.Histories(concerned) {
+	for _, h := range histories {
 		if err := f.departuresByUpdate(ctx, h, moved); err != nil {
 			return nil, err
 		}
@@ -66,7 +68,8 @@ func (f *Finder) Successors(ctx context.Context, concerned func(source string) b
 }
 
 func (f *Finder) departuresByUpdate(ctx context.Context, h *History, moved departures) error {
-	return f.eachUpdate(ctx, h, func(old, _ *catalog.Delivery, groups []group) {
+	nobodyElse := func(*catalog.Delivery) map[Patient]bool { return nil }
+	return f.eachUpdate(ctx, h, nobodyElse, func(old, _ *catalog.Delivery, groups []group) {
 		for _, g := range groups {
 			var to Patient // nobody, if the rows cannot be paired
 			if hasOnePatient(g.after) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/txn"
@@ -54,14 +55,18 @@ func (rw *Rewriter) Change(ctx context.Context, a *Alteration) (*catalog.Change,
 	}
 
 	var c *catalog.Change
+	moves := renumber.NewRecorder(a.Table, rw.writer.Policy(rw.writer.Snapshot()).HashKey(renumber.HashLabel))
 	err := rw.cfg.Pieces.Do(ctx, txn.JobOfStatement(ctx, a.Table), func(ctx context.Context) (err error) {
-		c, err = rw.change(ctx, a)
+		c, err = rw.change(ctx, a, moves)
 		return err
 	})
+	if err == nil {
+		rw.recordMoves(ctx, a.Table, c, moves)
+	}
 	return c, write.Classify(ctx, err)
 }
 
-func (rw *Rewriter) change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
+func (rw *Rewriter) change(ctx context.Context, a *Alteration, moves *renumber.Recorder) (*catalog.Change, error) {
 	started := time.Now()
 	rows := catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
 		ID:        a.changeID(),
@@ -81,13 +86,13 @@ func (rw *Rewriter) change(ctx context.Context, a *Alteration) (*catalog.Change,
 		return nil, err
 	}
 	if a.Table.HasKey() {
-		return rw.commitWithKeys(ctx, a, rows, versions, started)
+		return rw.commitWithKeys(ctx, a, rows, versions, moves, started)
 	}
 	cmd, err := rw.completeChange(ctx, a.Table, rows, versions)
 	if err != nil {
 		return nil, err
 	}
-	if err := rw.carryThroughUpdate(ctx, a); err != nil {
+	if err := rw.carryThroughUpdate(ctx, a, moves); err != nil {
 		return nil, err
 	}
 	return rw.commitVersions(ctx, rw.beginChange(a), cmd, a.Table, started)

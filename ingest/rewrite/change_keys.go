@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/keys"
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -15,7 +16,8 @@ import (
 // but no receipts yet. The superseded rows of a deleted result are moved as a part of the statement, so that reverting
 // the statement restores them too.
 func (rw *Rewriter) commitWithKeys(
-	ctx context.Context, a *Alteration, rows catalog.ChangeRows, versions []*version, started time.Time,
+	ctx context.Context, a *Alteration, rows catalog.ChangeRows, versions []*version, moves *renumber.Recorder,
+	started time.Time,
 ) (*catalog.Change, error) {
 	t := a.Table
 	statement := &keys.Statement{Table: t, Updates: a.Kind == "update"}
@@ -38,7 +40,7 @@ func (rw *Rewriter) commitWithKeys(
 		if err != nil {
 			return nil, err
 		}
-		if err := rw.carryThroughUpdate(ctx, a); err != nil {
+		if err := rw.carryThroughUpdate(ctx, a, moves); err != nil {
 			return nil, err
 		}
 

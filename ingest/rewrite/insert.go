@@ -41,8 +41,8 @@ func (rw *Rewriter) Insert(ctx context.Context, in *Insertion) (*receipt.Receipt
 		return err
 	})
 	if err == nil && r != nil {
-		if note := rw.ListMergedNumbers(ctx, r.DeliveryID); note != "" {
-			expr.WarningsOf(ctx).Add(expr.Warning{Code: "opt-out-carried", Message: note})
+		for _, w := range rw.FollowOptOuts(ctx, r.DeliveryID) {
+			expr.WarningsOf(ctx).Add(w)
 		}
 	}
 	return r, write.Classify(ctx, err)

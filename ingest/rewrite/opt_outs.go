@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/plural"
@@ -21,8 +22,8 @@ import (
 // An opt-out is carried over just before the commit that renumbers its rows. If that commit fails, the new entry stays
 // and hides too much. The other order could show the patient.
 
-// carryThroughUpdate carries opt-outs and cohorts over to the numbers that a statement assigns.
-func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error {
+// carryThroughUpdate carries opt-outs and cohorts over to the numbers that a statement assigns, and records them.
+func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration, moves *renumber.Recorder) error {
 	if a.Renumbering == nil {
 		return nil
 	}
@@ -32,7 +33,7 @@ func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error
 		return err
 	}
 	cohorts, err := lists.CohortCarries(ctx, a.Table)
-	if err != nil || len(carries)+len(cohorts) == 0 {
+	if err != nil {
 		return err
 	}
 
@@ -42,7 +43,10 @@ func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error
 			m := renumber.Move{From: renumber.PatientAt(b.Cols, row)}
 			if after := b.Cols[len(columns):]; len(after) > 0 {
 				m.To = renumber.PatientAt(after, row)
+			} else {
+				moves.AddUnknown()
 			}
+			moves.Add(m)
 			for _, c := range carries {
 				c.Add(m)
 			}
@@ -64,7 +68,7 @@ func (rw *Rewriter) carryCohorts(ctx context.Context, cohorts []roster.CohortCar
 	for _, c := range cohorts {
 		entries, follows, err := c.Plan(ctx)
 		if err == nil && entries != nil {
-			err = rw.appendEntries(ctx, c.List, entries)
+			err = rw.appendEntries(ctx, c.List, roster.CarriedPeriod, entries)
 		}
 		if err != nil {
 			return fmt.Errorf("carry the cohort of study %q over: %w", c.Study, err)
@@ -77,26 +81,43 @@ func (rw *Rewriter) carryCohorts(ctx context.Context, cohorts []roster.CohortCar
 	return nil
 }
 
-// ListMergedNumbers follows a delivery to any table. If that is the platform's opt-out list, it adds the numbers that
-// were merged with the new entries, and returns what the sender should know, or "". The opt-outs themselves are stored
-// first, so that they never wait for the hospitals' rows.
-func (rw *Rewriter) ListMergedNumbers(ctx context.Context, delivery schema.ID) (note string) {
+// recordMoves follows the commit of a statement. If it fails, the first search that needs the record works it out.
+func (rw *Rewriter) recordMoves(ctx context.Context, t *schema.Table, c *catalog.Change, moves *renumber.Recorder) {
+	// A copy's row may gain a carried patient without any assignment.
+	if c.Kind != "update" || !t.HasSubject() || t.OnlyCarries() {
+		return
+	}
+	if err := moves.Save(ctx, rw.writer.Catalog, c); err != nil {
+		rw.writer.Logger.Info("could not record which numbers an UPDATE has changed", "table", t.Name, "error", err)
+	}
+}
+
+// FollowOptOuts follows a delivery to any table. If that is the platform's opt-out list, it adds the numbers that are
+// similar to the new entries or were merged with them, and returns what the sender should know. The opt-outs themselves
+// are stored first, so that they never wait for the hospitals' rows.
+func (rw *Rewriter) FollowOptOuts(ctx context.Context, delivery schema.ID) (warnings []expr.Warning) {
 	snap := rw.writer.Snapshot()
 	list, hasList := snap.OptOutList()
 	if d, ok := snap.Delivery(delivery); !hasList || !ok || d.Table != list.ID || d.Removed != 0 {
-		return ""
+		return nil
 	}
-	entries, err := rw.writer.Lists(snap).MergedNumbers(ctx, list, delivery)
+
+	var entries *batch.Batch
+	given, err := rw.writer.Lists(snap).EntriesIn(ctx, delivery)
+	if err == nil {
+		entries, err = rw.writer.Lists(snap).MergedNumbers(ctx, list, given)
+	}
 	if err == nil && entries != nil {
-		err = rw.appendEntries(ctx, list, entries)
+		err = rw.appendEntries(ctx, list, roster.CarriedPeriod, entries)
 	}
 	switch {
 	case err != nil:
-		return "the entries hold, but these patients' other numbers could not be listed; add the entries again"
+		warnings = []expr.Warning{{Code: "opt-out-carried", Message: "the entries hold, but these patients' other " +
+			"numbers could not be listed; add the entries again"}}
 	case entries != nil && rw.writer.Caller(ctx).Holds(access.Select, list):
-		return describeCarried(entries.Len, list)
+		warnings = []expr.Warning{{Code: "opt-out-carried", Message: describeCarried(entries.Len, list)}}
 	}
-	return ""
+	return append(warnings, rw.hideSimilarOfNew(ctx, list, given)...)
 }
 
 func describeCarried(entries int, list *schema.Table) string {
@@ -138,7 +159,7 @@ func (rw *Rewriter) carry(ctx context.Context, carries []*roster.Carry, mixUp bo
 		if entries[i] == nil {
 			continue
 		}
-		if err := rw.appendEntries(ctx, c.List, entries[i]); err != nil {
+		if err := rw.appendEntries(ctx, c.List, roster.CarriedPeriod, entries[i]); err != nil {
 			return fmt.Errorf("carry opt-outs over in %q: %w", c.List.Name, err)
 		}
 		if rw.writer.Caller(ctx).Holds(access.Select, c.List) {
@@ -150,11 +171,28 @@ func (rw *Rewriter) carry(ctx context.Context, carries []*roster.Carry, mixUp bo
 }
 
 // appendEntries needs no right on the list, since the list goes on meaning the same people.
-func (rw *Rewriter) appendEntries(ctx context.Context, list *schema.Table, entries *batch.Batch) error {
+func (rw *Rewriter) appendEntries(ctx context.Context, list *schema.Table, period string, entries *batch.Batch) error {
+	w, err := rw.writeEntries(ctx, list, period, entries)
+	if err == nil {
+		_, err = rw.commitDelivery(ctx, w.delivery, w.durability, w.commit)
+	}
+	return err
+}
+
+// writtenEntries is a delivery of entries that is yet to be committed.
+type writtenEntries struct {
+	delivery   *write.Delivery
+	durability write.Durability
+	commit     txn.Delivery
+}
+
+func (rw *Rewriter) writeEntries(
+	ctx context.Context, list *schema.Table, period string, entries *batch.Batch,
+) (*writtenEntries, error) {
 	started := time.Now()
 	durability, err := rw.writer.Durability(write.AckDefault)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	rows := func(context.Context) (*batch.Batch, error) {
 		next := entries
@@ -162,19 +200,22 @@ func (rw *Rewriter) appendEntries(ctx context.Context, list *schema.Table, entri
 		return next, nil
 	}
 
-	spec := write.Spec{Table: list, ID: schema.NewID(), Period: roster.CarriedPeriod, Durability: durability}
+	why := "carried over from another number"
+	if period == protection.SimilarPeriod {
+		why = "spelled like an entry that matches nobody"
+	}
+	spec := write.Spec{Table: list, ID: schema.NewID(), Period: period, Durability: durability}
 	d, err := rw.writer.WriteDelivery(ctx, spec, rows, func(r *receipt.Receipt, _ *write.Draft) error {
 		r.SHA256 = new(Statement).identity()
-		r.Statement = receipt.NewNote("carried over from another number", rw.writer.Caller(ctx).Principal().Name)
+		r.Statement = receipt.NewNote(why, rw.writer.Caller(ctx).Principal().Name)
 		return nil
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	cmd := commandFor(d)
 	cmd.Expect = list.Version
 	cmd.Delivery.Append = true
-	_, err = rw.commitDelivery(ctx, d, durability, txn.Delivery{Command: cmd, Started: started})
-	return err
+	return &writtenEntries{d, durability, txn.Delivery{Command: cmd, Started: started}}, nil
 }

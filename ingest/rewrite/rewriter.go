@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
@@ -38,6 +39,8 @@ type Rewriter struct {
 	cfg    Config
 	writer *write.Writer
 	steps  steps
+
+	spellings roster.SpellingsCache
 }
 
 // steps are the kinds of piece that a node runs for a job.

@@ -25,7 +25,7 @@ const CarriedPeriod = "carried-over"
 type Carry struct {
 	List *schema.Table
 	// Finder wants the patients on the list.
-	Finder renumber.Finder
+	Finder *renumber.Finder
 
 	use     protection.ListUse
 	origins map[renumber.Patient]*origin
@@ -65,7 +65,7 @@ func (l Lists) Carries(ctx context.Context, t *schema.Table) (all []*Carry, _ er
 func (l Lists) newCarry(t, list *schema.Table, use protection.ListUse, entries []entry) *Carry {
 	return &Carry{
 		List: list, use: use, origins: map[renumber.Patient]*origin{},
-		Finder: renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)},
+		Finder: l.finderOf(t, entries),
 	}
 }
 

@@ -116,6 +116,9 @@ func (c *Change) Compare(
 	stays, carried := map[entry]bool{}, map[entry]bool{}
 	whole := rights.ForUpkeep().Table(c.list).Whole()
 	err := read.each(ctx, snap, c.list, c.ListUse, func(e entry, slot catalog.Slot) {
+		if c.list.OptOutList && slot.Period == protection.SimilarPeriod { // nobody has given it, and no file lifts it
+			return
+		}
 		if replaced := replaces(slot); whole || replaced {
 			stays[e] = stays[e] || !replaced
 		}
@@ -141,8 +144,7 @@ func (c *Change) Compare(
 // Unmatched returns Counts.Unmatched. The entries take effect only afterwards, so the count gives up once it has waited
 // maxColdWait for the object store, which may hang.
 func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights) *int64 {
-	isCold := func(seg schema.Segment) bool { return snap.IsCold(seg.Delivery, seg.ID) }
-	return c.countUnmatched(ctx, read.withTimeLimit(maxColdWait, isCold), snap, rights)
+	return c.countUnmatched(ctx, Lists{Read: read, Snap: snap}.Hurried().Read, snap, rights)
 }
 
 // countUnmatched counts the entries that name nobody, or returns nil if it cannot.

@@ -92,7 +92,7 @@ func (n *earlierNumbers) of(ctx context.Context, l Lists, entries []entry, t *sc
 		return bySource[strings.TrimSpace(source)] + bySource[""]
 	}
 
-	finder := renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)}
+	finder := l.finderOf(t, entries)
 	for source, history := range finder.Histories(func(source string) bool { return entriesOf(source) != 0 }) {
 		numbers, version := last.sources[source], [2]uint64{history.Version() + uint64(t.Version), entriesOf(source)}
 		if numbers.version != version {

@@ -26,6 +26,24 @@ type Lists struct {
 	Policy   *access.Policy
 	Classify access.ListClassifier
 	Twins    func() *sources.Twins
+	Catalog  renumber.Catalog
+}
+
+// Finder returns a Finder for a table with a subject. The caller says whom it wants.
+func (l Lists) Finder(t *schema.Table) *renumber.Finder {
+	return &renumber.Finder{
+		Read: l.Read, Snap: l.Snap, Table: t, Catalog: l.Catalog, Secret: l.Policy.HashKey(renumber.HashLabel),
+	}
+}
+
+// finderOf returns a Finder that wants the patients of a table whom some entries name.
+func (l Lists) finderOf(t *schema.Table, entries []entry) *renumber.Finder {
+	f := l.Finder(t)
+	f.Wanted, f.Identifiers = listedIn(t, entries), make([]string, len(entries))
+	for i, e := range entries {
+		f.Identifiers[i] = e.identifier
+	}
+	return f
 }
 
 func (l Lists) useOf(list *schema.Table) (protection.ListUse, bool) {

@@ -12,27 +12,19 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// MergedNumbers returns, as rows of the platform's opt-out list, the numbers that were merged with the entries of one
-// of its deliveries and that are not listed yet, or nil. A merge after the opt-out would have listed them too. As
-// entries, they outlast the history from which they are known, an erasure and a restore.
-func (l Lists) MergedNumbers(ctx context.Context, list *schema.Table, delivery schema.ID) (*batch.Batch, error) {
-	use, _ := l.useOf(list)
-	var added []renumber.Patient
-	err := l.Read.eachIn(ctx, l.Snap.RowsOf(delivery), list, use, func(e entry, _ catalog.Slot) {
-		added = append(added, renumber.Patient{Source: e.source, Identifier: e.identifier})
-	})
-	if err != nil {
-		return nil, err
-	}
-
+// MergedNumbers returns, as rows of the platform's opt-out list, the numbers that were merged with some new entries and
+// that are not listed yet, or nil. A merge after the opt-out would have listed them too. As entries, they outlast the
+// history from which they are known, an erasure and a restore.
+func (l Lists) MergedNumbers(ctx context.Context, list *schema.Table, added []renumber.Patient) (*batch.Batch, error) {
 	merges, err := l.FindMerges(ctx, added, (*schema.Table).IsProtectedOriginal)
 	if err != nil || len(merges.found) == 0 {
 		return nil, err
 	}
+	use, _ := l.useOf(list)
 	err = l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
 		delete(merges.found, renumber.Patient{Source: e.source, Identifier: e.identifier})
 	})
-	return (&Carry{List: list, use: use}).rowsFor(merges.found), err
+	return l.rowsOfList(list, merges.found), err
 }
 
 // Merges is what the tables and earlier erasures know about the other numbers of some patients.
@@ -122,12 +114,13 @@ func (m *Merges) followRows(
 		entries[i] = entry{p.Source, p.Identifier}
 	}
 	concerned := sourcesOf(t, numbers)
-	finder := renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)}
-	found, err := finder.Merged(ctx, concerned)
+	finder := l.finderOf(t, entries)
+	histories := finder.Histories(concerned)
+	found, err := finder.Merged(ctx, histories, concerned)
 	if err != nil {
 		return nil, err
 	}
-	moves, err := finder.Successors(ctx, concerned)
+	moves, err := finder.Successors(ctx, histories, concerned)
 	for _, move := range moves {
 		m.tie(move.From, move.To)
 		found = append(found, move.To)

@@ -28,7 +28,7 @@ func (m *Merges) followReferences(
 		return nil, nil
 	}
 
-	finder := renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t}
+	finder := l.Finder(t)
 	stored, named := map[renumber.Patient]fhir.Reference{}, map[string]map[string]bool{}
 	concerned := sourcesOf(t, slices.Concat(slices.Collect(maps.Values(wanted))...))
 	err := finder.EachPatient(ctx, concerned, func(p renumber.Patient) {

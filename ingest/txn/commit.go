@@ -80,13 +80,30 @@ func (tx *Tx) propose(ctx context.Context, cmd catalog.Command) (_ catalog.Resul
 		return tx.outer.Apply(cmd)
 	}
 
+	var add Addition
+	if hook := tx.committer.cfg.BeforeCommit; hook != nil {
+		if add, err = hook(ctx, cmd); err != nil {
+			return catalog.Result{}, err
+		}
+	}
+	if add.Command != nil {
+		snap := w.Snapshot()
+		both := &catalog.Supersede{Commands: []catalog.Command{snap.MakeUndoable(cmd), add.Command}}
+		both.Moves.Rows.Change.Table = snap.ChangedTable(cmd)
+		cmd = both
+	}
+
 	switch cmd.(type) {
 	case *catalog.Supersede, *catalog.ChangeSegments: // these grow with the table, and may not fit into one log entry
 		if cmd, err = pieces.Of(ctx).Stage(ctx, cmd); err != nil {
 			return catalog.Result{}, err
 		}
 	}
-	return tx.committer.cfg.Catalog.Propose(ctx, cmd)
+	res, err := tx.committer.cfg.Catalog.Propose(ctx, cmd)
+	if err == nil && add.After != nil {
+		add.After(ctx)
+	}
+	return res, err
 }
 
 func (tx *Tx) beforeExchange(ctx context.Context, cmd catalog.Command) error {

@@ -27,6 +27,14 @@ type Config struct {
 	// BeforeExchange is called before an approval, revert or UNDO is proposed for a table with a subject, and may
 	// refuse it. mixUp is Choices.MixUp, if the caller may declare one. It is optional.
 	BeforeExchange func(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error
+	// BeforeCommit is called before any command is proposed, and may refuse it. It is optional.
+	BeforeCommit func(ctx context.Context, cmd catalog.Command) (Addition, error)
+}
+
+// Addition is what Config.BeforeCommit adds to a command. Both fields may be nil.
+type Addition struct {
+	Command catalog.Command       // takes effect at the same index, in the same table, which must have no key
+	After   func(context.Context) // runs once the command has been committed
 }
 
 // Committer begins transactions. A node has one, which is safe for concurrent use.

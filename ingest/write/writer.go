@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/stored"
@@ -40,7 +41,9 @@ type Config struct {
 	Store Store
 	// Snapshot returns the newest catalog.
 	Snapshot func() *catalog.Snapshot
-	Sort     sink.Config
+	// Catalog takes the records that searches for patients' numbers leave.
+	Catalog renumber.Catalog
+	Sort    sink.Config
 
 	Mirror Mirror // nil disables AckMirror
 	Copies Copies // nil on a single node
@@ -80,7 +83,10 @@ func (w *Writer) Twins() *sources.Twins { return w.twins() }
 
 // Lists returns a reader of the lists of people in a snapshot.
 func (w *Writer) Lists(snap *catalog.Snapshot) roster.Lists {
-	return roster.Lists{Read: w.Rows().Read, Snap: snap, Policy: w.Policy(snap), Classify: w.ListEffect, Twins: w.twins}
+	return roster.Lists{
+		Read: w.Rows().Read, Snap: snap, Policy: w.Policy(snap), Classify: w.ListEffect, Twins: w.twins,
+		Catalog: w.Catalog,
+	}
 }
 
 // At returns a Writer that reads the catalog from snapshot.

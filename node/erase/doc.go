@@ -4,6 +4,7 @@
 // difference between that list and what is stored, so it needs no progress record and a new leader simply looks again:
 //
 //	other_numbers.go       before the request is stored: find the numbers that its patients have had before or since
+//	similar.go             and refuse a number that nobody has, if a stored one is spelled nearly the same
 //	survey.go, search.go   find the segments and side files that hold somebody
 //	renumbered.go          find the versions of their results that have another patient number
 //	clear.go               replace those files in every version

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/renumber"
+	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/protection"
@@ -57,12 +58,7 @@ func (e *Eraser) findOtherNumbers(
 		wanted = append(wanted, starts[i]...)
 	}
 
-	// The numbers in a copy are its maker's own, and say nothing about the hospitals' patients.
-	isOriginal := func(t *schema.Table) bool {
-		hasOwnRows := !t.IsCopy() || t.IsProtectedOriginal() || protection.HasDeliveries(snap, lists.Policy, t)
-		return t.Subject.Hashes == "" && !catalog.IsComputed(t) && !t.IsAttached() && hasOwnRows
-	}
-	merges, err := lists.FindMerges(ctx, wanted, isOriginal)
+	merges, err := lists.FindMerges(ctx, wanted, func(t *schema.Table) bool { return isOriginal(lists, t) })
 	if err != nil {
 		e.cfg.Logger.Warn("an erasure could not search for its patients' other numbers", "error", err)
 		return otherNumbers{unknown: true}, ctx.Err()
@@ -104,6 +100,12 @@ func (e *Eraser) findOtherNumbers(
 	}
 	found.settle()
 	return found, nil
+}
+
+// isOriginal leaves out copies, whose numbers are their makers' own and say nothing about the hospitals' patients.
+func isOriginal(lists roster.Lists, t *schema.Table) bool {
+	hasOwnRows := !t.IsCopy() || t.IsProtectedOriginal() || protection.HasDeliveries(lists.Snap, lists.Policy, t)
+	return t.Subject.Hashes == "" && !catalog.IsComputed(t) && !t.IsAttached() && hasOwnRows
 }
 
 func wasErased(list *erasure.List, n erasure.Number) bool {
@@ -160,8 +162,7 @@ func (e *Eraser) tablesWith(ctx context.Context, snap *catalog.Snapshot, list *e
 		if err != nil {
 			return nil, err
 		}
-		_, exists := snap.TableByID(t.ID)
-		if f.current > 0 || f.counts.Held > 0 || !exists && f.counts.Rows > 0 {
+		if f.counts.Rows > 0 || f.counts.Held > 0 {
 			names = append(names, f.counts.Name)
 		}
 	}

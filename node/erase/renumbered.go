@@ -48,7 +48,7 @@ func (s *survey) lookForEarlier(ctx context.Context, snap *catalog.Snapshot, f *
 	}
 
 	var all []pieces.Piece[earlierSearch]
-	finder := renumber.Finder{Snap: snap, Table: f.table}
+	finder := s.eraser.cfg.Writer.Lists(snap).Finder(f.table)
 	for source := range finder.Histories(func(source string) bool { return !near[source].IsZero() }) {
 		sources[source] = true
 	}
@@ -78,6 +78,9 @@ func (s *survey) lookForEarlier(ctx context.Context, snap *catalog.Snapshot, f *
 			continue
 		}
 		known++
+		if seg.Removed == 0 && seg.IsShelved() {
+			f.countRows(seg, int64(len(slices.Compact(slices.Sorted(slices.Values(f.earlierRows[seg.ID]))))))
+		}
 		if s.damaged[seg.ID] != nil {
 			f.unreadable = errUnreadable(f.table, seg)
 		} else {
@@ -97,10 +100,8 @@ func (e *Eraser) searchEarlierHere(ctx context.Context, req earlierSearch) (foun
 		return found, nil
 	}
 	screen := exclude.New(req.List, t, "")
-	finder := renumber.Finder{
-		Read: e.cfg.Writer.Rows().Read, Snap: snap, Table: t,
-		Wanted: func(p renumber.Patient) bool { return screen.NamesAt(p.Identifier, p.Source) },
-	}
+	finder := e.cfg.Writer.Lists(snap).Finder(t)
+	finder.Wanted = func(p renumber.Patient) bool { return screen.NamesAt(p.Identifier, p.Source) }
 	earlier := &renumber.Earlier{}
 	history := finder.Histories(func(source string) bool { return source == req.Source })[req.Source]
 	if history != nil {

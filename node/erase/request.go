@@ -39,8 +39,15 @@ func (e *Eraser) newJob(
 		return nil, nil, nil, err
 	}
 	others.addTo(req, j)
-	if isDryRun {
-		j.OtherNumbers = others.all
+
+	similar, err := e.findSimilar(ctx, snap, subjects, slices.Concat(others.all, others.versions))
+	switch {
+	case err != nil:
+		return nil, nil, nil, err
+	case isDryRun:
+		j.OtherNumbers, j.Similar = others.all, similar
+	case len(similar) > 0:
+		return nil, nil, nil, errSimilar(similar)
 	}
 	return snap, req, j, nil
 }

@@ -28,24 +28,24 @@ func (c *clearing) purgeDropped(ctx context.Context, f *findings) error {
 	return err
 }
 
-// rowsAtDrop counts the people's rows that undoing the drop of a table would bring back.
-func (s *survey) rowsAtDrop(snap *catalog.Snapshot, table uint32) (rows int64) {
+// countRowsAtDrop counts the people's rows that undoing the drop of a table would bring back.
+func (s *survey) countRowsAtDrop(snap *catalog.Snapshot, f *findings) {
+	table := f.table.ID
 	steps := snap.Steps(table)
 	if len(steps) == 0 {
-		return 0
+		return
 	}
 	before, err := snap.At(steps[len(steps)-1].Index - 1)
 	if err != nil { // past retention, so the table cannot return
-		return 0
+		return
 	}
 
 	for seg := range storedSegments(before, table) {
 		o := s.segments[seg.ID]
 		for _, p := range seg.Parts {
 			if o != nil && p.Live && seg.Removed == 0 {
-				rows += o.Rows[p.StoredID()]
+				f.countRows(seg, o.Rows[p.StoredID()])
 			}
 		}
 	}
-	return rows
 }

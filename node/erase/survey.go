@@ -60,7 +60,6 @@ type findings struct {
 
 	hits         map[schema.ID]bool // the deliveries that hold somebody in segments
 	counts       erasure.Table
-	current      int64 // those of counts.Rows that queries show
 	unattributed int64
 	nameless     int64
 	elsewhere    map[string]int64 // by source
@@ -105,6 +104,15 @@ func (f *findings) addTo(j *erasure.Job) {
 		j.Elsewhere[f.table.Name+" from "+source] = rows
 	}
 	j.NobodyMatched = len(j.Tables) == 0
+}
+
+// countRows counts rows of a live segment. Those on a shelf are earlier versions of results, which no query shows.
+func (f *findings) countRows(seg *schema.Segment, rows int64) {
+	if seg.IsShelved() {
+		f.counts.EarlierRows += rows
+	} else {
+		f.counts.Rows += rows
+	}
 }
 
 // noteSpared counts the rows of a delivery that stay, although they may be those of a listed person.
@@ -166,7 +174,7 @@ func (s *survey) look(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 	f.hits, f.unsettled = map[schema.ID]bool{}, rewrite.Unsettled(snap, t.ID)
 	if _, exists := snap.TableByID(t.ID); !exists {
 		f.counts.Name += " (dropped)"
-		f.counts.Rows = s.rowsAtDrop(snap, t.ID)
+		s.countRowsAtDrop(snap, f)
 	}
 	tainted := s.lookAtSegments(snap, f)
 	if err := s.lookForEarlier(ctx, snap, f); err != nil {
@@ -248,11 +256,8 @@ func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.S
 	}
 	for _, p := range seg.Parts {
 		if p.Live && seg.Removed == 0 {
-			f.counts.Rows += o.Rows[p.StoredID()]
+			f.countRows(seg, o.Rows[p.StoredID()])
 			f.noteSpared(o, p.StoredID(), p.Source)
-			if !seg.IsShelved() {
-				f.current += o.Rows[p.StoredID()]
-			}
 		}
 		d, ok := snap.Delivery(p.Delivery)
 		if o.Rows[p.StoredID()] > 0 {

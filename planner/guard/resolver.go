@@ -73,6 +73,9 @@ func (r *Resolver) Access(t *schema.Table) bind.Access {
 			r.resolved = map[tableVersion]bind.Access{}
 		}
 		a = r.resolve(t)
+		if t.OptOutList {
+			a = r.hideSimilarEntries(t, a)
+		}
 		r.resolved[key] = a
 	}
 	return a

@@ -72,6 +72,8 @@ const (
 	PrunedColumnKind    = "pruned-column"
 	ColumnTraitsKind    = "column-traits"
 	MixUpKind           = "mix-up"
+	RenumberedKind      = "renumbered"
+	SimilarKind         = "similar-number"
 	EmbargoKind         = "embargo"
 	TokenKind           = "token"
 	SessionKind         = "session"
@@ -187,6 +189,8 @@ var kinds = []Kind{
 	{Name: JobPieceKind, Class: State, Level: LevelKinds},
 	{Name: JobClaimKind, Class: State, Level: LevelKinds},
 	{Name: ExtractKind, Class: State, Level: LevelKinds},
+	{Name: RenumberedKind, Class: State, Level: LevelUsers},
+	{Name: SimilarKind, Class: State, Level: LevelUsers},
 	{Name: LostKind, Class: State, Level: LevelUsers},
 	{Name: DrillKind, Class: State, Level: LevelKinds},
 	{Name: GrantTermsKind, Class: State, Level: LevelSeven}, // goes with each grant that 0.6 cannot decode

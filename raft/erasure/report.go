@@ -17,6 +17,15 @@ type Subject struct {
 	Twins bool `json:"twins,omitempty"`
 	// OtherNumbers also erases the numbers from which, or to which, all rows of this one have moved.
 	OtherNumbers bool `json:"other_numbers,omitempty"`
+	// AsWritten confirms an identifier that nobody has, although a stored one differs only in zeros, case or blanks.
+	AsWritten bool `json:"as_written,omitempty"`
+}
+
+// SimilarNumber is a stored number that differs only in leading zeros, case or blanks from a subject who has no rows.
+type SimilarNumber struct {
+	Position int `json:"position"` // of the subject in the request, from 1
+	// Identifier is empty unless the author of the request reads it in clear.
+	Identifier string `json:"identifier,omitempty"`
 }
 
 // OtherNumber is a number that a subject has had before or since.
@@ -56,6 +65,9 @@ type Report struct {
 	// NobodyMatched says that the search is over, and has found none of the people anywhere.
 	NobodyMatched bool `json:"nobody_matched,omitempty"`
 
+	// Similar has the numbers for which the erasure is refused without Subject.AsWritten. Only a dry run sets it.
+	Similar []SimilarNumber `json:"similar,omitempty"`
+
 	// OtherNumbers names the subjects' other numbers. Only a dry run sets it.
 	OtherNumbers []OtherNumber `json:"other_numbers,omitempty"`
 	OthersErased int           `json:"other_numbers_erased,omitempty"`
@@ -67,13 +79,15 @@ type Report struct {
 // Table counts what an erasure removes from one table.
 type Table struct {
 	Name       string `json:"table"`
-	Rows       int64  `json:"rows"`       // of live and held deliveries, or those live at a drop
+	Rows       int64  `json:"rows"`       // the current ones, those of held deliveries, or those current at a drop
 	Rejects    int64  `json:"rejects"`    // rejected records that are blanked
 	Deliveries int64  `json:"deliveries"` // live ones that are rewritten
 	Held       int64  `json:"held"`       // held ones that are rewritten
 	// Versions counts the replaced, reverted or dropped deliveries that can no longer be restored. With these or with
 	// Deliveries, the table can no longer be read as it was before the erasure, unless Report.KeepsHistory.
 	Versions int64 `json:"versions"`
+	// EarlierRows counts the superseded, updated and deleted versions of results that a table with a key keeps.
+	EarlierRows int64 `json:"earlier_rows"`
 }
 
 // PlaceState says whether a place can still hold the people.

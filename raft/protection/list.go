@@ -11,6 +11,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// SimilarPeriod is the period of the entries that the platform's opt-out list has only because they are spelled like an
+// entry that matches nobody. They stay until a steward decides.
+const SimilarPeriod = "similar"
+
 // ListUse says what a table does as a list of people.
 type ListUse struct {
 	access.ListEffect // over all its uses

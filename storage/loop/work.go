@@ -31,6 +31,7 @@ const (
 	MirrorRead   Work = "mirror-read"
 	MirrorUpkeep Work = "mirror-upkeep"
 	Notices      Work = "notices"
+	OptOuts      Work = "opt-outs"
 	Origin       Work = "origin"
 	Peers        Work = "peers"
 	Purge        Work = "purge"
@@ -143,6 +144,12 @@ var descriptions = map[Work]description{
 		task:       "tell people by mail what awaits them",
 		advice:     "check the mail server, and the settings smtp and smtp-password-file",
 		leaderOnly: true,
+	},
+	OptOuts: {
+		task:         "search for the numbers that are spelled like an opt-out",
+		advice:       "check the mirror, and look for damage with assay verify",
+		leaderOnly:   true,
+		confidential: true,
 	},
 	Origin: {
 		task:   "tell whether the cluster that it was restored from has stopped, so it holds the schedules",

@@ -5,6 +5,7 @@ import { List } from "../widgets/list";
 interface ErasedTable {
   table: string;
   rows: number;
+  earlier_rows: number;
   rejects: number;
   deliveries: number;
   held: number;
@@ -29,6 +30,8 @@ export interface Report {
   unmatched?: number[];
   /** Only a dry run has them. */
   other_numbers?: { position: number; identifier: string; source?: string }[];
+  /** Likewise. An identifier is only for those who read it in clear. */
+  similar?: { position: number; identifier?: string }[];
   other_numbers_remaining?: number;
   tables: ErasedTable[];
   places: Place[];
@@ -53,6 +56,7 @@ export const Tables = ({ report }: { report: Report }) => (
     columns={[
       [text.table, (table) => table.table],
       [text.rows, (table) => formatCount(table.rows)],
+      [text.earlierRows, (table) => formatCount(table.earlier_rows)],
       [text.rejects, (table) => formatCount(table.rejects)],
       [text.deliveries, (table) => formatCount(table.deliveries)],
       [text.held, (table) => formatCount(table.held)],

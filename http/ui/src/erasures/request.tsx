@@ -3,18 +3,21 @@
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
+import { useLoad } from "../state/load";
 import { linkTo, navigate } from "../state/route";
 import { erasureText as text } from "../text/erasures";
 import { DropZone } from "../widgets/drop";
-import { Checkbox, Confirm, Form, type Values } from "../widgets/form";
+import { Checkbox, Confirm, Form } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Failure, Notice } from "../widgets/notice";
+import { Await, Failure, Notice } from "../widgets/notice";
 import { decodeList, parseList, type Person } from "./list";
 import { losesHistory, Places, type Report, Tables } from "./report";
 
-function erase(people: Person[], dryRun: boolean, also: { twins?: true; other_numbers?: true } = {}) {
+type Choices = Partial<Record<"twins" | "other_numbers" | "as_written", true>>;
+
+function erase(people: Person[], dryRun: boolean, also: Choices = {}) {
   const subjects = people.map(({ identifier, source }) => ({ identifier, source, ...also }));
   return call<Report>("POST", v1`/erasures`, { body: { subjects, dry_run: dryRun } });
 }
@@ -78,14 +81,19 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
   const start = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => start.current?.scrollIntoView(), []);
 
+  // What would go depends on the choices, so each change of them is another dry run.
+  const [choices, setChoices] = useState<Choices>({});
+  const hasChoices = Object.values(choices).some(Boolean);
+  const chosen = useLoad(async () => (hasChoices ? erase(people, true, choices) : report), [choices]);
+  const choice = (name: keyof Choices, label: string) => (
+    <Checkbox label={label} on={choices[name]} onChange={(on) => setChoices({ ...choices, [name]: on || undefined })} />
+  );
+
   const unmatched = new Set(report.unmatched?.map((position) => people[position - 1]));
-  const shortened = report.tables.filter((table) => losesHistory(report, table)).map(({ table }) => table);
   const hasTwins = report.places.some(({ place }) => place === "twin sources");
-  const others = report.other_numbers ?? [];
-  async function run({ twins, otherNumbers }: Values) {
-    const also = { twins: twins ? true : undefined, other_numbers: otherNumbers ? true : undefined } as const;
-    navigate(linkTo("erasures", { id: (await erase(people, false, also)).id }));
-  }
+  const others = chosen.data?.other_numbers ?? report.other_numbers ?? [];
+  const similar = report.similar ?? [];
+  const run = async () => navigate(linkTo("erasures", { id: (await erase(people, false, choices)).id }));
 
   return (
     <div ref={start}>
@@ -106,6 +114,22 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
             ],
           ]}
         />
+        {similar.length > 0 && (
+          <>
+            <h2>{text.similarNumbers}</h2>
+            <Notice tone="warn">{text.hasSimilarNumbers}</Notice>
+            <List
+              label={text.similarNumbers}
+              items={similar}
+              step={10}
+              columns={[
+                [text.identifier, (number) => people[number.position - 1].identifier],
+                [text.storedNumber, (number) => number.identifier ?? text.concealed],
+              ]}
+            />
+            {choice("as_written", text.asWritten)}
+          </>
+        )}
         {others.length > 0 && (
           <>
             <h2>{text.otherNumbers}</h2>
@@ -120,21 +144,37 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
                 [text.hospital, (other) => hospitalLabel(other.source ?? "")],
               ]}
             />
+            {choice("other_numbers", text.alsoOtherNumbers)}
           </>
         )}
-        <h2>{text.tables}</h2>
-        <Tables report={report} />
-        <h2>{text.places}</h2>
-        <Places report={report} />
-        <div class="row">
-          <Confirm primary verb={text.erase(report.subjects)} run={run}>
-            <p>{text.effect(report.tables.reduce((sum, { rows }) => sum + rows, 0))}</p>
-            {shortened.length > 0 && <p>{text.historyEffect(shortened)}</p>}
-            {hasTwins && <Checkbox name="twins" label={text.alsoTwins} />}
-            {others.length > 0 && <Checkbox name="otherNumbers" label={text.alsoOtherNumbers} />}
-          </Confirm>
-        </div>
+        {hasTwins && choice("twins", text.alsoTwins)}
+        <Await value={chosen}>{(planned) => <Effect report={planned} run={run} />}</Await>
       </Card>
     </div>
+  );
+}
+
+function Effect({ report, run }: { report: Report; run(): unknown }) {
+  const shortened = report.tables.filter((table) => losesHistory(report, table)).map(({ table }) => table);
+  const rows = report.tables.reduce((sum, table) => sum + table.rows, 0);
+  const earlier = report.tables.reduce((sum, table) => sum + table.earlier_rows, 0);
+  return (
+    <>
+      <h2>{text.tables}</h2>
+      <Tables report={report} />
+      <h2>{text.places}</h2>
+      <Places report={report} />
+      {report.similar ? (
+        <Notice tone="warn">{text.correctOrConfirm}</Notice>
+      ) : (
+        <div class="row">
+          <Confirm primary verb={text.erase(report.subjects)} run={run}>
+            <p>{text.effect(rows, earlier)}</p>
+            {!!report.other_numbers_remaining && <p>{text.othersStay(report.other_numbers_remaining)}</p>}
+            {shortened.length > 0 && <p>{text.historyEffect(shortened)}</p>}
+          </Confirm>
+        </div>
+      )}
+    </>
   );
 }

@@ -1,10 +1,18 @@
+import { hospitalLabel } from "../api/hospitals";
 import { v1 } from "../api/http";
-import { postStatement } from "../api/sql";
+import { postStatement, selectRows } from "../api/sql";
+import type { Table } from "../api/types";
 import { announce } from "../api/warnings";
+import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { optOutText as text } from "../text/optout";
 import { Checkbox, Confirm, Input, type Values } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
+import { Card } from "../widgets/layout";
+import { List } from "../widgets/list";
+
+const INSERT = "INSERT INTO opt_outs (source, patient) VALUES (NULLIF(:source, ''), :patient)";
+const SIMILAR = "FROM opt_outs WHERE _period = 'similar'";
 
 async function record(values: Values) {
   const params = { source: values.source.trim(), patient: values.patient.trim() };
@@ -12,8 +20,7 @@ async function record(values: Values) {
   // An entry without a source hides that number at every hospital, so a forgotten field must not make one.
   if (!!params.source === !!values.everywhere) throw new Error(text.needsSource);
 
-  const sql = "INSERT INTO opt_outs (source, patient) VALUES (NULLIF(:source, ''), :patient)";
-  const answer = await (await postStatement(v1`/sql`, { sql, params })).json();
+  const answer = await (await postStatement(v1`/sql`, { sql: INSERT, params })).json();
   announce(answer.warnings);
   notify(text.recorded);
 }
@@ -26,5 +33,47 @@ export function RecordOptOut({ done }: { done(): void }) {
       <HospitalInput name="source" label={text.source} />
       <Checkbox name="everywhere" label={text.everywhere} />
     </Confirm>
+  );
+}
+
+async function readSimilar() {
+  const { rows } = await selectRows({ sql: `SELECT DISTINCT COALESCE(source, ''), patient ${SIMILAR} ORDER BY 1, 2` });
+  return rows.map(([source, patient]) => ({ source: String(source), patient: String(patient) }));
+}
+
+/** The entry of its own comes first, so that the same patient is never shown in between. */
+async function decide(params: { source: string; patient: string }, isSame: boolean) {
+  if (isSame) await postStatement(v1`/sql`, { sql: INSERT, params });
+  const sql = `DELETE ${SIMILAR} AND COALESCE(source, '') = :source AND patient = :patient`;
+  await postStatement(v1`/sql`, { sql, params });
+}
+
+/** Lists the numbers that are hidden only for their spelling. It shows nothing if there are none. */
+export function SimilarNumbers({ list, done }: { list: Table; done(): void }) {
+  const similar = useLoad(readSimilar, [list.rows]);
+  if (!similar.data?.length) return null;
+  const reload = () => [similar.reload(), done()];
+  return (
+    <Card title={text.similar}>
+      <p>{text.similarNote}</p>
+      <List
+        label={text.similar}
+        items={similar.data}
+        columns={[
+          [text.storedNumber, ({ patient }) => patient],
+          [text.hospital, ({ source }) => hospitalLabel(source)],
+        ]}
+        actions={(entry) => (
+          <>
+            <Confirm verb={text.same} run={() => decide(entry, true).then(reload)}>
+              <p>{text.sameEffect}</p>
+            </Confirm>
+            <Confirm verb={text.other} run={() => decide(entry, false).then(reload)}>
+              <p>{text.otherEffect}</p>
+            </Confirm>
+          </>
+        )}
+      />
+    </Card>
   );
 }

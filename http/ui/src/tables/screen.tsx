@@ -22,7 +22,7 @@ import { Checks } from "./checks";
 import { Expectations } from "./expectations";
 import { Key } from "./key";
 import { Mappings } from "./mappings";
-import { RecordOptOut } from "./optout";
+import { RecordOptOut, SimilarNumbers } from "./optout";
 import { Patients } from "./patients";
 import { Storage } from "./storage";
 import { Template } from "./template";
@@ -35,6 +35,7 @@ export function TablesScreen() {
 
 function AllTables() {
   const all = useTables();
+  const optOuts = all.data?.find((table) => table.opt_out_list);
   return (
     <Page
       title={t.shell.tables}
@@ -48,7 +49,7 @@ function AllTables() {
       menu={
         can("manage") && (
           <>
-            {all.data?.some((table) => table.opt_out_list) && <RecordOptOut done={all.reload} />}
+            {optOuts && <RecordOptOut done={all.reload} />}
             <a class="button" href={linkTo("databases")}>
               {databaseText.title}
             </a>
@@ -63,6 +64,7 @@ function AllTables() {
           ) : (
             <>
               <Held tables={tables.map(({ name }) => name)} />
+              {optOuts && optOuts.rows > 0 && can("manage") && <SimilarNumbers list={optOuts} done={all.reload} />}
               <Card title={tableText.allTables}>
                 <List
                   label={tableText.allTables}
@@ -140,6 +142,7 @@ function TableDetails({ name }: { name: string }) {
         )
       }
     >
+      {value.data?.opt_out_list && manages(value.data) && <SimilarNumbers list={value.data} done={value.reload} />}
       <Await value={value}>
         {(table) => (
           <Tabs

@@ -27,10 +27,18 @@ export const erasureText = {
   otherNumbers: "Other numbers",
   otherNumber: "Other number",
   hasOtherNumbers:
-    "All rows of one number were once moved to the other. Check that this was no mix-up of two patients. Rows under the other numbers stay unless you include them when you confirm.",
+    "All rows of one number were once moved to the other. Check that this was no mix-up of two patients. Rows under the other numbers stay unless you include them here.",
   alsoOtherNumbers: "The other numbers are the same patients', so also erase all rows under those",
   othersRemain: (n: number) =>
     `${count(n, "other number", "other numbers")} of these patients ${n === 1 ? "was" : "were"} not erased. To include ${n === 1 ? "it" : "them"}, erase the same people again.`,
+  othersStay: (n: number) => `The rows under ${count(n, "other number", "other numbers")} stay.`,
+  similarNumbers: "Similar numbers",
+  hasSimilarNumbers:
+    "Nobody has these numbers, but a stored number differs only in leading zeros, case or blanks. Its rows would stay.",
+  storedNumber: "Stored number",
+  concealed: "Not shown to you",
+  asWritten: "The stored numbers are other patients', so erase mine as they are written",
+  correctOrConfirm: "Correct the similar numbers in your list, or confirm them above.",
   nothingChanged: "Nothing has been changed yet.",
   readAs: "The list, as it was read",
   unmatched: (n: number) =>
@@ -42,13 +50,15 @@ export const erasureText = {
   yes: "Yes",
   nowhere: "Nowhere",
   erase: (n: number) => `Erase ${people(n)}`,
-  effect: (rows: number) => `This removes ${t.rows(rows)}, and cannot be undone, not even from a backup.`,
+  effect: (rows: number, earlier: number) =>
+    `This removes ${t.rows(rows)}${earlier ? ` and ${count(earlier, "earlier version", "earlier versions")} of results` : ""}, and cannot be undone, not even from a backup.`,
   historyEffect: (tables: string[]) => `Nobody can read ${tables.join(", ")} as of an earlier time afterwards.`,
 
   tables: "Tables",
   noTables: "Nothing was found in any table.",
   table: "Table",
   rows: "Rows",
+  earlierRows: "Earlier versions",
   rejects: "Rejected lines",
   deliveries: "Deliveries",
   held: "Held files",

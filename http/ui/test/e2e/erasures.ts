@@ -36,8 +36,15 @@ story("somebody with the right, who sees no table, erases a patient", "auditor1"
   equal(await p.page.getByText("restoring 1 earlier delivery").count(), 0);
   await p.inspect("erasure-plan");
 
-  await p.fill({ "Identifiers, one per line": "ZX81\tNorthside" });
+  await p.fill({ "Identifiers, one per line": "zx81\tNorthside" });
   await p.control("Erase 2 people").waitFor({ state: "detached" });
+  await press(p, "Show what would be erased");
+  await p.see("Correct the similar numbers in your list");
+  await p.page.getByLabel(/^The stored numbers are other patients/).check();
+  await p.control("Erase 1 person").waitFor();
+
+  await p.fill({ "Identifiers, one per line": "ZX81\tNorthside" });
+  await p.control("Erase 1 person").waitFor({ state: "detached" });
   await press(p, "Show what would be erased");
   await press(p, "Erase 1 person");
   await p.see("This removes 1 row, and cannot be undone");

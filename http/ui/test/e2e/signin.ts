@@ -91,7 +91,10 @@ story("a clerk is invited, enrolls, forgets the password, hears of a study and d
   await p.see("matches nobody");
   await p.click("Record an opt-out");
   await p.photograph("opt-out");
-  await p.confirm({ "Hospital's code": "H1", "Patient number, as the hospital writes it": "P-4711" });
+  await p.confirm({ "Hospital's code": "H1", "Patient number, as the hospital writes it": "p-4711" });
+  await p.click("Same patient");
+  await p.confirm();
+  await p.control("Same patient").waitFor({ state: "detached" });
   const listed = await send(root, "POST", "/sql", "SELECT source FROM opt_outs WHERE patient = 'P-4711'");
   equal(listed.rows.join(), "H1");
 

@@ -86,8 +86,8 @@ func TestStewardDecidesOnSimilarNumbers(t *testing.T) {
 
 	// A file decides nothing, and at no index does the list lack the similar numbers.
 	r := s.replaceOptOuts("H1,7712\nH1,ab12\nH1,55\n")
-	if r.List.Added != 1 || r.List.Removed != 0 {
-		t.Errorf("the receipt has %+v", r.List)
+	if r.List.Added != 1 || r.List.Removed != 0 || strings.Contains(fmt.Sprint(r.Warnings), "undoes") {
+		t.Errorf("the receipt has %+v, and warns %q", r.List, r.Warnings)
 	}
 	loaded, _ := s.node.Catalog().Snapshot().Delivery(r.DeliveryID)
 	s.expect(fmt.Sprint("SELECT COUNT(*) FROM opt_outs FOR VERSION AS OF ", loaded.Added), "5", "")

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -27,6 +28,10 @@ func (f *File) Losses(ctx context.Context, old []*catalog.Delivery) (all []recei
 		})
 	}
 
+	if f.Table.OptOutList { // no file has these entries, and they stay as long as their causes do
+		isSimilar := func(d *catalog.Delivery) bool { return d.Period == protection.SimilarPeriod }
+		old = slices.DeleteFunc(slices.Clone(old), isSimilar)
+	}
 	if was, is := stored.AcceptedRows(old), f.Totals.Rows; LosesMany(was-is, was) {
 		add("replaced_rows", was, is, "this file has %s, and replaces %d", plural.Count(is, "row"), was)
 	} else if lost, had := f.lostDays(ctx, old); LosesMany(lost, had) {

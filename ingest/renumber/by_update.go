@@ -60,9 +60,14 @@ func (f *Finder) eachUpdate(
 		if len(followed) == 0 && !f.mayConcern(rec) {
 			continue
 		}
-		groups, err := f.changesOf(ctx, f.comparisonOf(old, d), rec, followed)
-		if err != nil {
-			return err
+		groups, known := h.changes[d.ID]
+		if !known || len(followed) > 0 {
+			if groups, err = f.changesOf(ctx, f.comparisonOf(old, d), rec, followed); err != nil {
+				return err
+			}
+		}
+		if len(followed) == 0 {
+			h.changes[d.ID] = groups
 		}
 		visit(old, d, groups)
 	}

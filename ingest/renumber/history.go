@@ -22,6 +22,8 @@ type History struct {
 	shelved []*catalog.Delivery
 
 	shared map[version][]row // see Finder.sharedResults; nil until it has run
+	// changes has the groups of the wanted patients, by the deliveries that UPDATEs have made.
+	changes map[schema.ID][]group
 }
 
 // Version changes whenever Finder.Earlier may find other numbers for the same patients.
@@ -60,7 +62,7 @@ func (f *Finder) Histories(concerned func(source string) bool) map[string]*Histo
 
 	histories := map[string]*History{}
 	for slot, deliveries := range slots {
-		h := cmp.Or(histories[slot.Source], &History{})
+		h := cmp.Or(histories[slot.Source], &History{changes: map[schema.ID][]group{}})
 		histories[slot.Source] = h
 		h.all = append(h.all, deliveries...)
 		if slices.ContainsFunc(deliveries, mayMoveWanted) {

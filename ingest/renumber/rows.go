@@ -1,6 +1,7 @@
 package renumber
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -68,6 +69,10 @@ func patientAfter(previous Patient, columns []*batch.Vector, row int) Patient {
 	either := func(first, second *batch.Vector, previous string) string {
 		if first.IsNull(row) {
 			first = second
+		}
+		isText := first.Type.Class() == schema.ClassBytes && !first.IsNull(row)
+		if isText && string(first.Bytes(row)) == previous { // a source nearly always is, so spare it Cell
+			return previous
 		}
 		if cell := Cell(first, row); string(cell) != previous {
 			return string(cell)
@@ -195,17 +200,23 @@ const keySeparator = "\x00"
 
 // keyAt spells a key as text, which outlasts a retype. Like package supersede, it ignores padding.
 func keyAt(key []schema.Column, byID map[uint32]*batch.Vector, i int) string {
-	cells := make([]string, len(key))
+	var cell, all [64]byte // most keys need no other memory
+	text := all[:0]
 	for at, c := range key {
-		if byID[c.ID].IsNull(i) {
+		v := byID[c.ID]
+		if v.IsNull(i) {
 			return ""
 		}
-		cells[at] = strings.Trim(string(byID[c.ID].Value(i).AppendText(nil)), " ")
-		if strings.HasSuffix(c.Collation, "_ci") {
-			cells[at] = strings.ToLower(cells[at])
+		if at > 0 {
+			text = append(text, keySeparator...)
 		}
+		trimmed := bytes.Trim(v.Value(i).AppendText(cell[:0]), " ")
+		if strings.HasSuffix(c.Collation, "_ci") {
+			trimmed = bytes.ToLower(trimmed)
+		}
+		text = append(text, trimmed...)
 	}
-	return strings.Join(cells, keySeparator)
+	return string(text)
 }
 
 func (r *row) hashCells(

@@ -57,17 +57,19 @@ func (f *Finder) StoredSegments(concerned func(source string) bool) iter.Seq[Sto
 	}
 }
 
-// EachPatientIn visits the patients of a segment, some of them several times. It skips a segment that is lost for good.
-func (f *Finder) EachPatientIn(ctx context.Context, s Stored, visit func(Patient)) error {
+// EachPatientIn visits the patients of a segment, some of them several times, until visit returns false. It skips a
+// segment that is lost for good.
+func (f *Finder) EachPatientIn(ctx context.Context, s Stored, visit func(Patient) bool) error {
 	columns := PatientColumns(s.Table)
 	ids := slices.Compact(slices.Sorted(slices.Values(columns)))
 	var previous Patient
+	wantsMore := true
 	err := f.Read(ctx, s.Table, ids, []schema.Segment{s.Segment}, func(b *batch.Batch) {
 		who := vectorsOf(b, ids, columns)
-		for i := range b.Len {
+		for i := 0; i < b.Len && wantsMore; i++ {
 			if p := patientAfter(previous, who, i); p != previous {
 				previous = p
-				visit(p)
+				wantsMore = visit(p)
 			}
 		}
 	})

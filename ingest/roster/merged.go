@@ -49,6 +49,7 @@ func (l Lists) FindMerges(
 		found: map[renumber.Patient]bool{}, same: map[renumber.Patient][]renumber.Patient{},
 		links: map[renumber.Patient][]erasure.Link{}, versions: map[renumber.Patient]bool{},
 	}
+	given := numbers
 	for len(numbers) > 0 { // a number may have been merged again, or several into one
 		found, err := m.followLinks(l, numbers)
 		if err != nil {
@@ -75,6 +76,9 @@ func (l Lists) FindMerges(
 				m.found[p] = true
 				numbers = append(numbers, p)
 			}
+		}
+		if slices.Equal(numbers, given) { // the search has led back, and would only repeat itself
+			break
 		}
 	}
 	return m, nil

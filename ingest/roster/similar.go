@@ -113,7 +113,7 @@ func (s *SimilarSearch) search(ctx context.Context, t *schema.Table, proves bool
 		if len(s.wanted) == 0 || ctx.Err() != nil {
 			break
 		}
-		err := finder.EachPatientIn(ctx, stored, func(p renumber.Patient) {
+		err := finder.EachPatientIn(ctx, stored, func(p renumber.Patient) bool {
 			folded = appendFolded(folded[:0], p.Identifier)
 			for _, given := range s.wanted[string(folded)] {
 				isSame := given.Identifier == p.Identifier || lostZeros && plainNumber(given.Identifier) == p.Identifier
@@ -125,6 +125,7 @@ func (s *SimilarSearch) search(ctx context.Context, t *schema.Table, proves bool
 					s.strikeOff(given)
 				}
 			}
+			return len(s.wanted) > 0
 		})
 		failure = cmp.Or(failure, err)
 	}

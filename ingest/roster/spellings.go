@@ -156,7 +156,7 @@ func (l Lists) EntriesNear(
 	near := map[renumber.Patient]bool{}
 	var folded []byte
 	finder, decided := l.Finder(t), l.decisions()
-	visit := func(p renumber.Patient) {
+	visit := func(p renumber.Patient) bool {
 		folded = appendFolded(folded[:0], p.Identifier)
 		for _, e := range s.given[string(folded)] {
 			other := entry{e.source, p.Identifier}
@@ -164,6 +164,7 @@ func (l Lists) EntriesNear(
 				near[e.patient()] = true
 			}
 		}
+		return true
 	}
 	for d := range l.Snap.ChangedAfter(t.ID, since) {
 		if d.Removed != 0 || !hasEntries(d.Source) {

@@ -324,13 +324,31 @@ reference: ## regenerate the pages of commands, load options, settings, metrics,
 functions: ## regenerate docs/functions.md
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 
-hunt: build rivals ## compare random queries with DuckDB for 2 minutes (SEED, HUNTFLAGS); each mismatch becomes a test
-	bin/assay bench hunt --only results --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
+hunt: rivals ## compare random queries with DuckDB for 2 minutes (SEED, HUNTFLAGS); each mismatch becomes a test
+	$(call BUILD_LIKE_TESTS,.tools/hunt/assay)
+	.tools/hunt/assay bench hunt --only results --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
 
-soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), property tests with new seeds, then a hunt of SOAKHUNT (120) minutes
-	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -parallel $(OVERLAP) -timeout 0 -run 'Histories|RightsCombine|RandomConventions|Soak|Kill|PowerCut|HuntWithRollups' -v ./...
-	ASSAY_SEED=random RAPID_SEED=$$(date +%s) RAPID_CHECKS=2000 $(GO) test -count=1 -timeout 0 $$(git grep -l rapid.Check '*_test.go' | sed 's|\(.*\)/.*|./\1|' | sort -u)
-	$(MAKE) hunt SEED=$$(date +%s) HUNTFLAGS='--minutes $(SOAKHUNT) --all-ways'
+.PHONY: soak-faults soak-properties soak-hunt
+soak: ## the next three, one after the other; takes hours
+	@$(SUBMAKE) soak-faults
+	@$(SUBMAKE) soak-properties
+	@$(SUBMAKE) soak-hunt
+
+# Tests that follow SOAKTIME, and tests of faults that have one size.
+FAULTTESTS    = testtier\.Soak|^func Test\w*(Histories|RandomConventions|Kill|PowerCut)
+PROPERTYTESTS = rapid\.Check|Getenv\("RAPID_SEED"\)|Getenv\("ASSAY_SEED"\).*"random"
+
+soak-faults: s3server rivals ## long fault tests, each for SOAKTIME (10m) or its share of rounds; cluster faults and power cuts need root
+	@$(SUBMAKE) releases $(OR_SKIP)
+	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) \
+		$(TESTRUN) -using '$(FAULTTESTS)' -- -vet=off -count=1 -parallel $(OVERLAP) -timeout 0
+
+soak-properties: ## the property tests with new seeds, and 2,000 cases of each
+	$(WITH_TOOLS) ASSAY_SEED=random RAPID_SEED=$$(date +%s) RAPID_CHECKS=2000 \
+		$(TESTRUN) -using '$(PROPERTYTESTS)' -- -vet=off -count=1 -timeout 0
+
+soak-hunt: ## a hunt of SOAKHUNT (120) minutes from a new seed, which must reach every fast path
+	$(SUBMAKE) hunt SEED=$$(date +%s) HUNTFLAGS='--minutes $(SOAKHUNT) --all-ways $(HUNTFLAGS)'
 
 ENGINES ?= $(CURDIR)/.tools/engines
 

@@ -52,7 +52,7 @@ gobench upkeep node 'StandardView|Erasure' 10x
 gobench summaries node SummaryRefresh 21x
 gobench loads ingest 'ChecksPerTest|AmendingMonth' 5x
 gobench years ingest TenYears 1x
-ASSAY_SOAK=1m step buckets go test -pgo=off -vet=off -count=1 -v -run 'TestSoak(DistantBucket|ColdQueries)' ./cmd/assay
+ASSAY_SOAK=10m step buckets go test -pgo=off -vet=off -count=1 -v -run 'TestSoak(DistantBucket|ColdQueries)' ./cmd/assay
 step mysql bench/mysql.sh bin/assay 2000000
 ASSAY_SOAK=2m step faults go test -pgo=off -vet=off -count=1 -v -parallel 1 -run 'TestSoak(Gaps|Cluster)$' ./cmd/assay
 step hunt bin/assay bench hunt --only speed --seed 7712 --tables 4 --rows 1000000 --runs 2 --shrink 0

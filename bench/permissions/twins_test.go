@@ -179,7 +179,7 @@ func TestHiddenDeliveriesLeaveThePastAlone(t *testing.T) {
 
 func TestSoakHiddenRows(t *testing.T) {
 	testtier.SoakOnly(t)
-	compareTwins(t, 8000)
+	compareTwins(t, testtier.Soaked(300, 8000))
 }
 
 func compareTwins(t *testing.T, random int) {

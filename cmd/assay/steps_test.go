@@ -58,18 +58,18 @@ func TestStepsAreListed(t *testing.T) {
 }
 
 // TestKillAtEveryStep kills the server at each failpoint of an upload, load, inbox scan, hold, decision and revert.
-// After a restart, unacknowledged requests are retried and must take effect exactly once. Without -short, it covers
-// every hit of every failpoint in every operation.
+// After a restart, unacknowledged requests are retried and must take effect exactly once. A soak of ten minutes
+// covers every hit of every failpoint in every operation, and a shorter soak its share of them.
 func TestKillAtEveryStep(t *testing.T) {
 	t.Parallel()
 	testtier.Integration(t, "builds a server with failpoints")
 
 	bin, reached := failing(t), &steps{seen: map[string]bool{}}
 	t.Run("at", func(t *testing.T) {
-		for _, op := range operations() {
-			for _, name := range failpoint.Names {
-				own := op.owns(name)
-				if !own && testtier.SoakTime() == 0 || isMigrationStep(name) {
+		for i, op := range operations() {
+			for j, name := range failpoint.Names {
+				own, inShare := op.owns(name), (i+j)%10 < testtier.Soaked(0, 10)
+				if !own && !inShare || isMigrationStep(name) {
 					continue
 				}
 

@@ -97,7 +97,7 @@ func TestSoakColdQueries(t *testing.T) {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	command("bench load --rows 24000000 --hospitals 1 --months 6")
+	command(fmt.Sprintf("bench load --rows %d --hospitals 1 --months 6", testtier.Soaked(2_400_000, 24_000_000)))
 	drained(t, p.url)
 	_, key, _ := strings.Cut(mirrorFiles(t, "s3://assay/cold?endpoint="+endpoint, "bench.labs")[0].URL, "s3://")
 	view := fmt.Sprintf("s3('%s/%s/*.parquet', '%s', '%s')", // nothing has been replaced, so all files are live

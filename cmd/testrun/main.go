@@ -23,6 +23,7 @@ import (
 type options struct {
 	log, allowSkips    string
 	skippedIn, smallIn string
+	using              string
 	make               string
 	busy               int
 }
@@ -33,6 +34,7 @@ func main() {
 	flag.StringVar(&o.allowSkips, "allow-skips", "", "fail if a test is skipped that this file does not name")
 	flag.StringVar(&o.skippedIn, "skipped-in", "", "run the tests that were wholly or partly skipped in this log")
 	flag.StringVar(&o.smallIn, "small-in", "", "run the tests that had their small size in this log")
+	flag.StringVar(&o.using, "using", "", "run the tests whose source, or that of a helper, matches this pattern")
 	flag.StringVar(&o.make, "make", "", "the make command that repeats a test, given PKG and RUN")
 	flag.IntVar(&o.busy, "busy", 0, "keep this many processes busy meanwhile")
 	isBusyProcess := flag.Bool(spinFlag, false, "be one of the busy processes")
@@ -78,8 +80,12 @@ func (o options) run(args []string) error {
 	return errors.Join(err, r.checkSkips(string(allowed)))
 }
 
-// withSelection adds the arguments that select tests from an earlier run, and their packages.
+// withSelection adds the arguments that select tests by their source or from an earlier run, and their packages.
 func (o options) withSelection(args []string) ([]string, error) {
+	if o.using != "" {
+		tests, err := testsUsing(o.using)
+		return append(args, selectTests(tests)...), err
+	}
 	if o.skippedIn == "" && o.smallIn == "" {
 		return args, nil
 	}

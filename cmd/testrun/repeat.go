@@ -16,7 +16,7 @@ type repeater struct {
 
 // testVariable matches the settings of the environment that the Makefile gives the tests.
 var testVariable = regexp.MustCompile(`^(CGO_ENABLED|GOFLAGS|RAPID_\w+|AWS_EC2_METADATA_DISABLED|` +
-	`ASSAY_(TEST_SIZE|\w+_TOOLS|NFPM|SUPERSET|IBIS|R|ENGINES))=.`)
+	`ASSAY_(TEST_SIZE|SOAK|VERSITYGW|\w+_TOOLS|NFPM|SUPERSET|IBIS|R|ENGINES))=.`)
 
 // command returns the command for a test, or for the whole package if test is empty.
 func (r repeater) command(pkg, test string) string {

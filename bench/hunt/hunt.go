@@ -93,6 +93,8 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	tables := []Table{g.data.fact.table(r), g.data.dimension.table(r), newLab(lab)}
 	people := newRandom(mix(seed))
 	tables = append(tables, newPatientTable(people, "draws"), newPatientTable(people, "stays"), newVisits(people))
+	rare, shapes := newRandom(mix(^seed)), rareShapes()
+	tables = append(tables, newSamples(rare))
 	if err := c.load(ctx, tables); err != nil {
 		return err
 	}
@@ -101,7 +103,6 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	off := optimizations()
 	first := r.IntN(len(off))
 	queries := cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115))
-	rare := newRandom(mix(^seed))
 	firstRare := queries + labQueries + patientQueries
 	for i := range firstRare + rareQueries + optOutQueries {
 		name := fmt.Sprintf("seed-%d-query-%d", seed, i+1)
@@ -114,7 +115,8 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 		case i >= firstRare+rareQueries: // last, since the node has users from then on
 			q, variant = visitsQuery(people), defaultVariant()
 		case i >= firstRare:
-			q, variant = rareQuery(rare, i-firstRare, rows)
+			turn := seed*rareQueries + uint64(i-firstRare)
+			q, variant = shapes[turn%uint64(len(shapes))].query(rare, rows)
 			c.storing = false
 		case i >= queries+labQueries:
 			q, variant = patientQuery(people), patientVariant(people, variant)

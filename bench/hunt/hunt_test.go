@@ -60,6 +60,35 @@ func TestHunt(t *testing.T) {
 	}
 }
 
+// A change of the engine can lead a rare query past its fast paths, which only a long hunt would show otherwise.
+func TestRareQueriesReachTheirAims(t *testing.T) {
+	c, r := testChecker(t), newRandom(1)
+	if err := c.load(t.Context(), []Table{newDataset(r, MinRows).fact.table(r), newSamples(r)}); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, shape := range rareShapes() {
+		// Some paths depend on the order of segments or threads, so a shape may take several draws.
+		missed := slices.Clone(shape.aims)
+		for draws := 0; len(missed) > 0 && draws < 20; draws++ {
+			report := newReport(1)
+			q, variant := shape.query(r, MinRows)
+			if v, err := c.check(t.Context(), q, variant); err != nil || v.fault != "" {
+				t.Fatalf("%s\n%+v, %v", q.sql(), v, err)
+			}
+			report.finish(0)
+			for counter, hits := range report.hits {
+				if i := slices.Index(missed, eventName(counter)); i >= 0 && hits > 0 {
+					missed = slices.Delete(missed, i, i+1)
+				}
+			}
+		}
+		if len(missed) > 0 {
+			t.Errorf("not reached: %q", missed)
+		}
+	}
+}
+
 // TestHunt draws too few of these to meet the many ways in which two branches can match their keys.
 func TestCorrelatedSetOperations(t *testing.T) {
 	c, r := testChecker(t), newRandom(1)

@@ -78,11 +78,13 @@ func (r *Report) addQuery(variant Variant, v verdict) {
 func (r *Report) Unreached() (out []string) {
 	for _, c := range ways.All() {
 		if r.hits[c] == 0 {
-			out = append(out, c.Way+", "+c.Event)
+			out = append(out, eventName(c))
 		}
 	}
 	return out
 }
+
+func eventName(c *ways.Counter) string { return c.Way + ", " + c.Event }
 
 // String formats the report as text, with the summary last.
 func (r *Report) String() string {

@@ -42,6 +42,11 @@ func (p *peers) supportedLevel(ctx context.Context, node string) (catalog.Level,
 	return catalog.SupportedLevel(version), nil
 }
 
+// packsStatistics reports whether no member can be of release 0.6, which would take such a file for damaged.
+func (n *Node) packsStatistics() bool {
+	return n.catalog != nil && n.catalog.Snapshot().Level().Covers(catalog.LevelSeven)
+}
+
 // silentMemberWait is how long a member that does not answer may be an older one that is restarting or paused.
 const silentMemberWait = time.Minute
 

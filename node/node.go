@@ -218,6 +218,7 @@ func (n *Node) openStore(context.Context) (err error) {
 		Reserve:         n.reserve,
 		IsUrgent:        n.isUrgentID,
 		RangeCacheBytes: n.cacheLimit,
+		PacksStatistics: n.packsStatistics,
 		Unreadable:      n.suspect,
 		RollRows:        n.segmentRows,
 	})

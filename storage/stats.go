@@ -53,6 +53,7 @@ func (d *Draft) encodeStats(segments []*draftSegment) []byte {
 		Version:  d.table.Version,
 		Delivery: d.id,
 		Columns:  d.table.Columns,
+		Packed:   d.store.cfg.PacksStatistics(),
 	}
 	for _, s := range segments {
 		f.Segments = append(f.Segments, segment.SegmentStats{ID: s.id, Info: s.info})

@@ -53,6 +53,8 @@ type Config struct {
 	IsUrgent func(table uint32) bool
 	// RangeCacheBytes returns the limit of the disk cache for cold segments, given its size. nil disables it.
 	RangeCacheBytes func(used int64) int64
+	// PacksStatistics reports whether every node can read segment.StatsFile.Packed. nil means that they can.
+	PacksStatistics func() bool
 
 	MaxOpen         int          // open segment files above which idle ones are closed
 	IndexCacheBytes int64        // size of the index cache in bytes
@@ -129,6 +131,7 @@ func Open(cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", cfg.Dir, err)
 	}
+	cfg.Reserve.SetEvict(s.ranges.Evict)
 	return s, nil
 }
 
@@ -138,6 +141,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.FS == nil {
 		c.FS = vfs.OS{}
+	}
+	if c.PacksStatistics == nil {
+		c.PacksStatistics = func() bool { return true }
 	}
 	if c.RangeCacheBytes == nil {
 		c.RangeCacheBytes = func(int64) int64 { return 0 }

@@ -111,8 +111,8 @@ func (f *tieredFleet) outage(newest string) {
 // corrections of cold months. Then they are lost.
 func TestClusterOutgrowsItsDisks(t *testing.T) {
 	notShort(t)
-	// The file system, the Raft log and the reserve take 16 MiB, and the receipts grow to 2. Local segments and a load
-	// need 6 more.
+	// The file system, the Raft log and the reserve take 16 MiB, and the receipts and statistics of 600 files grow to
+	// 3 more. The rest is for local segments, the cache and a load.
 	const disk = 28 << 20
 	g := objecttest.NewGateway(t)
 	store := newFlaky(t, g.Endpoint, objecttest.Faults{})

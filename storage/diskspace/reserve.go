@@ -1,6 +1,7 @@
 package diskspace
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -27,6 +28,7 @@ type Reserve struct {
 	dir     string
 	setting int64
 	catalog atomic.Int64
+	evict   atomic.Pointer[func(bytes int64)]
 	whole   *Reserve // set if this is its Urgent part
 }
 
@@ -61,11 +63,26 @@ func (r *Reserve) Spare() (bytes int64, known bool) {
 	return u.Free - r.size(u), known
 }
 
-// Check fails with errs.DiskFull if writing n more bytes would use the reserve.
+// SetEvict names the function that deletes the given number of bytes from a cache on this disk, if it holds as many.
+func (r *Reserve) SetEvict(evict func(bytes int64)) {
+	if r != nil {
+		r.evict.Store(&evict)
+	}
+}
+
+// Check fails with errs.DiskFull if writing n more bytes would use the reserve, even after evicting the cache.
 func (r *Reserve) Check(n int64) error {
-	if spare, known := r.Spare(); !known || spare >= n {
+	spare, known := r.Spare()
+	if !known || spare >= n {
 		return nil
 	}
+	if evict := cmp.Or(r.whole, r).evict.Load(); evict != nil {
+		(*evict)(n - spare)
+		if spare, _ = r.Spare(); spare >= n {
+			return nil
+		}
+	}
+
 	u, _ := UsageOf(r.dir)
 	return errs.New(errs.DiskFull, "disk-full", "the last %s of the data disk are reserved for the catalog: %w",
 		bytesize.Format(r.size(u)), syscall.ENOSPC).

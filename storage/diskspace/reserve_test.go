@@ -61,3 +61,20 @@ func TestBallast(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckEvictsTheCacheBeforeItRefuses(t *testing.T) {
+	for _, urgent := range []bool{false, true} {
+		dir, asked := t.TempDir(), int64(0)
+		reserve := diskspace.NewReserve(dir, 1)
+		reserve.SetEvict(func(bytes int64) { asked = bytes })
+		if urgent {
+			reserve = reserve.Urgent()
+		}
+		if err := reserve.Check(1); err != nil || asked != 0 {
+			t.Errorf("a write that fits asked for %d bytes: %v", asked, err)
+		}
+		if err := reserve.Check(exabyte); err == nil || asked <= exabyte/2 || asked >= exabyte {
+			t.Errorf("a write that does not fit asked for %d bytes: %v", asked, err)
+		}
+	}
+}

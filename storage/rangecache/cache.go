@@ -150,7 +150,10 @@ func (c *Cache) store(f *file, s span, data []byte, mayEvict bool) {
 
 // reserve reports whether some more bytes fit, if need be after evicting files.
 func (c *Cache) reserve(bytes int64, mayEvict bool) bool {
-	limit := c.Limit()
+	return c.reserveWithin(c.Limit(), bytes, mayEvict)
+}
+
+func (c *Cache) reserveWithin(limit, bytes int64, mayEvict bool) bool {
 	for {
 		c.mu.Lock()
 		room := limit - c.reserved - bytes
@@ -174,6 +177,9 @@ func (c *Cache) reserve(bytes int64, mayEvict bool) bool {
 
 // Trim evicts what exceeds the limit, which may have fallen.
 func (c *Cache) Trim() { c.reserve(0, true) }
+
+// Evict frees at least the given number of bytes, or nothing if the cache holds fewer.
+func (c *Cache) Evict(bytes int64) { c.reserveWithin(c.Bytes()-bytes, 0, true) }
 
 // Limit returns the disk space that the cache may use now.
 func (c *Cache) Limit() int64 { return max(c.limit(c.Bytes()), 0) }

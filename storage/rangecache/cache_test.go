@@ -180,3 +180,18 @@ func TestMemoryIsBounded(t *testing.T) {
 		t.Errorf("%d files and %d records in memory, %d bytes fetched again", files, records, fetched)
 	}
 }
+
+func TestEvictFreesTheOldestOrNothing(t *testing.T) {
+	f := newFixture(t, 1<<20)
+	for segment := range 3 {
+		f.read(segment, 0, segmentBytes)
+	}
+	all := f.Bytes()
+	if f.Evict(all + 1); f.Bytes() != all {
+		t.Errorf("a request that the cache cannot meet left %d of %d bytes", f.Bytes(), all)
+	}
+	if f.Evict(all/3 + 1); f.Bytes() != all/3 || f.read(2, 0, segmentBytes) > 0 {
+		t.Errorf("%d of %d bytes are left, want the newest of three segments", f.Bytes(), all)
+	}
+	f.checkSize()
+}

@@ -176,6 +176,34 @@ func TestStatisticsOfLargeColumns(t *testing.T) {
 	}
 }
 
+func TestPackedStatistics(t *testing.T) {
+	table := tableOf(schema.CodecNone, schema.TypeInt64)
+	var batches []*batch.Batch
+	for first := int64(0); first < 100_000; first += batch.MaxRows { // enough for registers of more than four bits
+		v := &batch.Vector{Type: schema.TypeInt64, Len: batch.MaxRows, I: make([]int64, batch.MaxRows)}
+		for i := range v.I {
+			v.I[i] = first + int64(i)
+		}
+		batches = append(batches, &batch.Batch{Len: v.Len, Cols: []*batch.Vector{v}})
+	}
+	_, info := write(t, table, segment.Options{}, batches...)
+
+	s := &segment.StatsFile{Columns: table.Columns, Segments: []segment.SegmentStats{{ID: schema.ID{1}, Info: info}}}
+	plain := s.Append(nil)
+	s.Packed = true
+	packed := s.Append(nil)
+	if saved := len(plain) - len(packed); saved < 2000 || saved >= 2048 {
+		t.Errorf("packing saves %d bytes, want half of 4,096 less a few large registers", saved)
+	}
+	got, err := segment.DecodeStats(packed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(s, got, byUnexported); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestDamagedStatistics(t *testing.T) {
 	b := goldenStats(t).Append(nil)
 	for i := range b {

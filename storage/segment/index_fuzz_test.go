@@ -35,7 +35,7 @@ func FuzzDecodeIndex(f *testing.F) {
 	raw := w.index.append(nil)
 	f.Add(raw[:len(raw)-indexTailBytes])
 	f.Fuzz(func(t *testing.T, body []byte) {
-		_, _ = decodeStatsBody(body)
+		_, _ = decodeStatsBody(body, len(body)%2 == 1)
 		x, err := decodeIndex(body, 1<<20)
 		if err != nil {
 			return

@@ -22,6 +22,10 @@ type StatsFile struct {
 	Delivery schema.ID
 	Columns  []schema.Column // in the order of Info.Columns
 	Segments []SegmentStats
+
+	// Packed selects version 2 of the format, whose dense sketches take half the space. They are most of the file.
+	// Release 0.6 reads only version 1.
+	Packed bool
 }
 
 // SegmentStats holds the statistics of one segment.
@@ -30,8 +34,8 @@ type SegmentStats struct {
 	Info
 }
 
-// StatsVersion is the version of the statistics file format.
-const StatsVersion = 1
+// The versions of the statistics file format.
+const plainStatsVersion, packedStatsVersion = 1, 2
 
 // The file format, in the notation of index_wire.go:
 //
@@ -40,7 +44,8 @@ const StatsVersion = 1
 //	segment    id:16 rows bytes sha256:32 {column} n {rows {chunk}}
 //	column     flags:1 min max nulls bytes hash:16 sketch
 //	chunk      flags:1 min max nulls offset bytes entries digest:8
-//	sketch     n {gap register:1}, or sparseLimit+1 registers:4096
+//	sketch     n {gap register:1}, or sparseLimit+1 dense
+//	dense      registers:4096 in version 1; nibbles:2048 {register:1} in version 2
 const (
 	statsMagic    = "ASTS"
 	statsSumBytes = 16
@@ -49,7 +54,11 @@ const (
 // Append appends the encoded file.
 func (s *StatsFile) Append(dst []byte) []byte {
 	start := len(dst)
-	w := wire.NewWriter(append(append(dst, statsMagic...), StatsVersion))
+	version := byte(plainStatsVersion)
+	if s.Packed {
+		version = packedStatsVersion
+	}
+	w := wire.NewWriter(append(append(dst, statsMagic...), version))
 	s.wire(w)
 	dst = w.Output()
 
@@ -72,8 +81,9 @@ func decodeStats(b []byte) (*StatsFile, error) {
 	if len(b) < head+statsSumBytes || !bytes.HasPrefix(b, []byte(statsMagic)) {
 		return nil, fmt.Errorf("%d bytes without the magic", len(b))
 	}
-	if v := b[head-1]; v != StatsVersion {
-		return nil, fmt.Errorf("version %d, this build reads %d", v, StatsVersion)
+	version := b[head-1]
+	if version != plainStatsVersion && version != packedStatsVersion {
+		return nil, fmt.Errorf("version %d, this build reads up to %d", version, packedStatsVersion)
 	}
 
 	body, tail := b[:len(b)-statsSumBytes], b[len(b)-statsSumBytes:]
@@ -81,11 +91,11 @@ func decodeStats(b []byte) (*StatsFile, error) {
 	if xxh3.Hash128(body) != sum {
 		return nil, fmt.Errorf("it does not match its checksum")
 	}
-	return decodeStatsBody(body[head:])
+	return decodeStatsBody(body[head:], version == packedStatsVersion)
 }
 
-func decodeStatsBody(body []byte) (*StatsFile, error) {
-	s, w := &StatsFile{}, wire.NewReader(body)
+func decodeStatsBody(body []byte, packed bool) (*StatsFile, error) {
+	s, w := &StatsFile{Packed: packed}, wire.NewReader(body)
 	s.wire(w)
 	return s, w.End()
 }
@@ -109,11 +119,11 @@ func (s *StatsFile) wire(w *wire.Codec) {
 	}
 
 	for i := range wire.Slice(w, &s.Segments, minSegmentStats+len(s.Columns)*minColumnStats, wire.NoLimit) {
-		s.Segments[i].wire(w, s.Columns)
+		s.Segments[i].wire(w, s.Columns, s.Packed)
 	}
 }
 
-func (s *SegmentStats) wire(w *wire.Codec, columns []schema.Column) {
+func (s *SegmentStats) wire(w *wire.Codec, columns []schema.Column, packed bool) {
 	w.Raw(s.ID[:])
 	wire.Uvarint(w, &s.Rows)
 	wire.Uvarint(w, &s.Bytes)
@@ -123,7 +133,7 @@ func (s *SegmentStats) wire(w *wire.Codec, columns []schema.Column) {
 		s.Columns = make([]ColumnStats, len(columns))
 	}
 	for i := range s.Columns {
-		s.Columns[i].wire(w, &columns[i])
+		s.Columns[i].wire(w, &columns[i], packed)
 	}
 
 	for i := range wire.Slice(w, &s.RowGroups, 1+len(columns)*minChunkStats, wire.NoLimit) {
@@ -131,7 +141,7 @@ func (s *SegmentStats) wire(w *wire.Codec, columns []schema.Column) {
 	}
 }
 
-func (c *ColumnStats) wire(w *wire.Codec, column *schema.Column) {
+func (c *ColumnStats) wire(w *wire.Codec, column *schema.Column, packed bool) {
 	if w.Reading() {
 		c.Column = column.ID
 	}
@@ -143,7 +153,7 @@ func (c *ColumnStats) wire(w *wire.Codec, column *schema.Column) {
 	wire.Uvarint(w, &c.Bytes)
 	wire.Fixed64(w, &c.Hash.Lo)
 	wire.Fixed64(w, &c.Hash.Hi)
-	c.Distinct.wire(w)
+	c.Distinct.wire(w, packed)
 }
 
 func (g *RowGroupStats) wire(w *wire.Codec, columns []schema.Column) {
@@ -172,7 +182,7 @@ const (
 	maxRegister = 64 - sketchBits + 1 // rank of a hash whose counted bits are all zero
 )
 
-func (s *Sketch) wire(w *wire.Codec) {
+func (s *Sketch) wire(w *wire.Codec, packed bool) {
 	used := min(len(s.registers)-bytes.Count(s.registers, []byte{0}), sparseLimit+1)
 	wire.Uvarint(w, &used)
 	if used == 0 {
@@ -182,6 +192,10 @@ func (s *Sketch) wire(w *wire.Codec) {
 		s.registers = make([]uint8, sketchRegisters)
 	}
 
+	if used > sparseLimit && packed {
+		s.wireNibbles(w)
+		return
+	}
 	if used > sparseLimit {
 		w.Raw(s.registers)
 		require(w, !slices.ContainsFunc(s.registers, func(r uint8) bool { return r > maxRegister }), "sketch register")
@@ -200,5 +214,26 @@ func (s *Sketch) wire(w *wire.Codec) {
 			return
 		}
 		wire.Enum(w, &s.registers[at], maxRegister, "sketch register")
+	}
+}
+
+// largeNibble stands for a register that does not fit four bits. Few reach it below ten million distinct values.
+const largeNibble = 15
+
+// wireNibbles codes two registers in a byte, and then the large ones in full: 3, 17, 2, 5 are F3 52, and later 17.
+func (s *Sketch) wireNibbles(w *wire.Codec) {
+	var nibbles [sketchRegisters / 2]byte
+	for i := 0; !w.Reading() && i < len(nibbles); i++ {
+		nibbles[i] = min(s.registers[2*i], largeNibble) | min(s.registers[2*i+1], largeNibble)<<4
+	}
+	w.Raw(nibbles[:])
+	for i := 0; w.Reading() && i < len(nibbles); i++ {
+		s.registers[2*i], s.registers[2*i+1] = nibbles[i]&15, nibbles[i]>>4
+	}
+
+	for i, r := range s.registers {
+		if r >= largeNibble {
+			wire.Enum(w, &s.registers[i], maxRegister, "sketch register")
+		}
 	}
 }

@@ -1,9 +1,12 @@
 package node_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
@@ -112,4 +115,52 @@ func TestMixUpsDoNotPileUp(t *testing.T) {
 	s.expireHistory()
 	s.sql(asMixUp + "UPDATE labs SET patient = 'P9' WHERE value = 3")
 	s.expectMixUps(1)
+}
+
+// P2 passes R3 on and keeps R2. That R2 is then sent again must not make it look like a new row of a merged number.
+func TestResentResultMergesNobody(t *testing.T) {
+	for name, resend := range map[string]func(s site){
+		"the month is replaced": func(s site) {
+			s.must(s.send(ingest.Request{Table: "labs", Source: "H1", Period: "2025-01", Mode: ingest.ModeReplace},
+				wishColumns+"R1,P1,1\nR2,P2,7\nR3,P9,3\nR4,P3,4\n"))
+		},
+		"the result is amended": func(s site) { s.deliver("labs", "H1", "2025-02", wishColumns+"R2,P2,7\n") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, expired := range []bool{false, true} {
+				forEachKey(t, func(s site, _ string) {
+					s.sql("UPDATE labs SET patient = 'P9' WHERE id = 'R3'")
+					if resend(s); expired {
+						s.expireHistory()
+					}
+					s.expectListedWith("P2", "P2")
+					s.expectListedWith("P9", "P9")
+					s.erase("P2@H1")
+					s.expectValues("labs", "1 3 4 5")
+				})
+			}
+		})
+	}
+}
+
+func TestResultThatComesBackMergesNobody(t *testing.T) {
+	s := openQuietSite(t, nil).withWishes(wishKeys["key"])
+	s.sql("UPDATE labs SET patient = 'P9' WHERE id = 'R3'", "UPDATE labs SET patient = 'P8' WHERE id = 'R2'")
+	s.must(s.approveHeld(s.deliver("labs", "H1", "2025-02", wishColumns+"R2,P2,7\n")))
+	s.expectListedWith("P9", "P9")
+}
+
+// A hospital that has not heard of a merge sends the same results under the old number.
+func TestMergeOutlastsAFileWithTheOldNumber(t *testing.T) {
+	forEachKey(t, func(s site, _ string) {
+		s.sql("UPDATE labs SET patient = 'P8' WHERE patient = 'P1'")
+		r, err := s.node.Loader().Load(s.ctx, &ingest.Request{
+			Table: "labs", Source: "H1", Period: "2025-01", Mode: ingest.ModeReplace,
+			Body: strings.NewReader(wishColumns + "R1,P1,8\nR2,P2,2\nR3,P2,3\nR4,P3,4\n"),
+		})
+		if s.must(err); r.State == receipt.StateHeld {
+			s.must(s.approveHeld(r))
+		}
+		s.expectListedWith("P8", "P1 | P8")
+	})
 }

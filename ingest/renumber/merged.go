@@ -36,10 +36,11 @@ func (f *Finder) Person(p Patient) Patient {
 	return p
 }
 
-// keepEmptied removes from movedAt the numbers that have kept a row from before that catalog index.
+// keepEmptied removes from movedAt the numbers that have kept a result from before that catalog index.
 func (f *Finder) keepEmptied(
 	ctx context.Context, concerned func(source string) bool, movedAt map[Patient]uint64,
 ) error {
+	var later []row
 	for _, source := range f.Snap.SourceNames(f.Table.ID) {
 		if len(movedAt) == 0 || !concerned(source) {
 			continue
@@ -48,17 +49,22 @@ func (f *Finder) keepEmptied(
 			if len(movedAt) == 0 {
 				break
 			}
-			hasKeptARow := func(p Patient) bool {
-				at, moved := movedAt[f.Person(p)]
-				return moved && !f.Snap.LoadedAfter(d.ID, at)
+			hasMoved := func(p Patient) bool {
+				_, moved := movedAt[f.Person(p)]
+				return moved
 			}
-			err := f.eachRow(ctx, f.Table, currentOnlyIn(f.Snap.RowsOf(d.ID), nil), false, hasKeptARow, func(r row) {
-				delete(movedAt, f.Person(r.Patient))
+			err := f.eachRow(ctx, f.Table, currentOnlyIn(f.Snap.RowsOf(d.ID), nil), false, hasMoved, func(r row) {
+				if p := f.Person(r.Patient); !f.Snap.LoadedAfter(d.ID, movedAt[p]) {
+					delete(movedAt, p)
+					return
+				}
+				r.delivery = d
+				later = append(later, r)
 			})
 			if err != nil {
 				return err
 			}
 		}
 	}
-	return nil
+	return f.dropResent(ctx, later, movedAt)
 }

@@ -48,6 +48,7 @@ func (c *conversion) receipt() *Receipt {
 	r.Mapping, r.Remembered = req.Options.columnParams(), c.ld.recalled
 	if c.target.Version == 0 {
 		r.Fixed = req.fixedChoices(c.target.Table, c.totals)
+		r.Readers = c.ld.sender.describeReaders(c.target.Table)
 	}
 	if req.Source != "" && req.Amends.IsZero() {
 		r.Record = c.ld.memory.NextRecord(r, &c.ld.input, c.target.Proven)
@@ -60,11 +61,6 @@ func (c *conversion) receipt() *Receipt {
 	c.warnOfMissingResults(r)
 	c.warnOfOtherUnits(r)
 	c.sortRemarks(r)
-	if c.target.Version == 0 {
-		if readers := c.ld.sender.describeReaders(c.target.Table); readers != "" {
-			r.Notes = append(r.Notes, readers)
-		}
-	}
 	return r
 }
 

@@ -223,8 +223,7 @@ func TestErasureFollowsCopies(t *testing.T) {
 	s.expect("SELECT value FROM study.rows", "7 | 9", "")
 	s.expect("SELECT v FROM doubled", "32", "")
 	s.refuses(fmt.Sprint("SELECT v FROM doubled FOR VERSION AS OF ", past), "history-expired")
-	s.expectBeyondReach(r, "rows without a source", "sourceless (3 rows)")
-	s.expectBeyondReach(r, "untraced copies", "altered")
+	s.expectBeyondReach(r, "untraced copies", "altered, sourceless")
 }
 
 func TestErasureReportsWhatItCannotAttribute(t *testing.T) {
@@ -234,7 +233,9 @@ func TestErasureReportsWhatItCannotAttribute(t *testing.T) {
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE", "ALTER TABLE labs RENAME COLUMN patient TO who",
 		"CREATE REFERENCE TABLE optout (patient TEXT) SUBJECT (patient)", "INSERT INTO optout VALUES ('555')")
 
-	r := s.erase("555@H1 P2@h1")
+	_, err := s.node.Erasures().Start(s.ctx, people("P2@h1"))
+	s.expectCode(err, "similar-number")
+	r := s.erase("555@H1 P2@H9")
 	s.expectTables(r, erasure.Table{Name: "labs", Rows: 1, Deliveries: 1})
 	s.expect("SELECT LEFT(raw, 6) FROM assay.rejects", "P2,555", "")
 	s.expect("SELECT * FROM optout", "555", "")

@@ -44,7 +44,7 @@ func (p *peers) supportedLevel(ctx context.Context, node string) (catalog.Level,
 
 // packsStatistics reports whether no member can be of release 0.6, which would take such a file for damaged.
 func (n *Node) packsStatistics() bool {
-	return n.catalog != nil && n.catalog.Snapshot().Level().Covers(catalog.MaxLevel)
+	return n.catalog != nil && n.catalog.Snapshot().ExcludesLastRelease()
 }
 
 // silentMemberWait is how long a member that does not answer may be an older one that is restarting or paused.

@@ -9,8 +9,8 @@ import (
 
 func TestRetypeLiftsNoOptOut(t *testing.T) {
 	s := openQuietSite(t, nil).withResults().withUsers()
-	s.sql("CREATE TABLE stays (patient INT)", "INSERT INTO stays VALUES (7), (8)",
-		"CREATE TABLE optout (patient TEXT)", "INSERT INTO optout VALUES ('007'), ('P9')",
+	s.sql("CREATE TABLE stays (patient INT) SUBJECT NONE", "INSERT INTO stays VALUES (7), (8)",
+		"CREATE TABLE optout (patient TEXT) SUBJECT NONE", "INSERT INTO optout VALUES ('007'), ('P9')",
 		"CREATE ROW POLICY optout ON stays AS RESTRICTIVE TO ana USING (patient NOT IN TABLE optout)")
 	s.as("ana").expect("SELECT patient FROM stays", "8", "")
 

@@ -230,6 +230,16 @@ func TestRollupsHoldNoWordsAndLeaveWithAnErasure(t *testing.T) {
 	l.expectAsFromRows("an erasure", planner.Request{SQL: countByTest})
 }
 
+// awaitSimilarCheck waits until the leader has compared the present opt-out list with the stored numbers.
+func (l *countedLabs) awaitSimilarCheck() {
+	l.eventually("the check of the opt-out list", func() bool {
+		snap := l.node.Catalog().Snapshot()
+		list, _ := snap.OptOutList()
+		body, _ := snap.Records(catalog.SimilarKind).Get("checked")
+		return strings.Contains(body, fmt.Sprintf(`"epoch":%d,"list":%d,`, snap.Epoch(), snap.RowsVersion(list.ID)))
+	})
+}
+
 func TestColdRowsAreNotReadForAPage(t *testing.T) {
 	mirror := "file://" + t.TempDir()
 	flags := map[string]string{"data": t.TempDir(), "mirror": mirror, "rollups": "always", "compact": "off"}
@@ -237,6 +247,9 @@ func TestColdRowsAreNotReadForAPage(t *testing.T) {
 	l.count()
 	l.awaitCold(flags["data"])
 	reopen := func() {
+		l.must(l.node.Close())
+		l.site = openSite(t, flags)
+		l.awaitSimilarCheck() // which reads the patients' numbers once
 		l.must(l.node.Close())
 		l.must(os.RemoveAll(filepath.Join(flags["data"], "cache")))
 		l.site = openSite(t, flags)
@@ -264,6 +277,7 @@ func TestColdRowsAreNotReadForAPage(t *testing.T) {
 	})
 	l.must(err)
 	l.site = openSite(t, flags)
+	reopen()
 	l.count()
 	l.expectPageWithoutStore("after a restore")
 	if fetched := l.node.Store().FetchedBytes(); fetched > 0 {

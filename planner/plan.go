@@ -52,7 +52,7 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 		s.doubtExtracts()
 	}
 	if s.req.Caller != nil {
-		tree = s.guard.ConcealFrom(s.guard.Rights().Policy().For(*s.req.Caller), tree)
+		return s.guard.ConcealFrom(s.guard.Rights().Policy().For(*s.req.Caller), tree)
 	}
 	return tree, nil
 }

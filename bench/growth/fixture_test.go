@@ -52,7 +52,7 @@ func open(tb testing.TB) database {
 	db.must(measure.Standardize(db.root, cat, labs, measure.Standard{}.WithDefaults(cat.Snapshot(), labs), ""))
 
 	db.define("ALTER TABLE labs SET SUBJECT (patient)", "CREATE USER ana", "GRANT analyst TO ana",
-		"GRANT SELECT ON labs TO ana", "GRANT SELECT (id) ON labs TO ana", "GRANT SELECT ON t TO ana",
+		"GRANT SELECT ON labs TO ana", "GRANT SELECT (id, ref_low, ref_high) ON labs TO ana", "GRANT SELECT ON t TO ana",
 		"INSERT INTO opt_outs VALUES (NULL, 'P3')",
 		"CREATE FUNCTION clip(x) RETURN CASE WHEN x > 9 THEN 9 WHEN x < 0 THEN 0 ELSE x END")
 	ana, _ := db.node.NewAccessStore().Policy().User("ana")

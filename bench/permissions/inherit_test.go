@@ -90,7 +90,7 @@ func TestCopiesInheritTheSubject(t *testing.T) {
 		{"hal", "SELECT * FROM w; UPDATE c SET m = m + 1 WHERE id = '1'", "id"},
 		{"hal", "SELECT * FROM w; UPDATE c SET id = CONCAT('x', id)", "id untraced"},
 		{"token", "SELECT * FROM w; UPDATE c SET id = TRIM(id)", "id"},
-		{"hal", "SELECT TRIM(id) AS id FROM w; ALTER TABLE c SET SUBJECT (id)", "id untraced"},
+		{"hal", "SELECT TRIM(id) AS id FROM w", carried + " untraced"},
 		{"token", "SELECT TRIM(id) AS id FROM w; ALTER TABLE c SET SUBJECT (id)", "id"},
 		{"hal", "CREATE TEMPORARY TABLE t AS SELECT * FROM v; SELECT * FROM t", "id [a]"},
 		{"hal", "CREATE TEMPORARY TABLE t (p TEXT); INSERT INTO t SELECT id FROM w; SELECT * FROM t", "p"},

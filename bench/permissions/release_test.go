@@ -186,7 +186,7 @@ func TestReleaseObeysLists(t *testing.T) {
 	db.expect("sam", "CREATE RELEASE r ONLY optout"+byTest, "names no sources")
 	db.expect("sam", "CREATE RELEASE r ONLY nothing"+byTest, "unknown-table")
 
-	db.must("CREATE RELEASE r EXCLUDING north DEFERRED"+byTest, "CREATE OR REPLACE TABLE north (p TEXT)",
+	db.must("CREATE RELEASE r EXCLUDING north DEFERRED"+byTest, "DROP TABLE north", "CREATE TABLE north (p TEXT)",
 		"CREATE MASK ON labs (patient) TO sam USING HASH", "CREATE MASK ON north (p) TO sam USING NULL")
 	db.expect("token", "ALTER RELEASE r ADD ALL", "release-list-missing")
 	db.expect("sam", "CREATE RELEASE s EXCLUDING north"+byTest, "release-list-missing")

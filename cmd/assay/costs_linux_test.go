@@ -96,10 +96,12 @@ func (c *tenants) sql(statements ...string) (last costReply) {
 	return last
 }
 
-// addUsers creates root and the others, each from the text that follows CREATE USER.
+// addUsers creates root and the others, each from the text that follows CREATE USER. Analysts and hospitals are
+// granted all tables.
 func (c *tenants) addUsers(users ...string) {
 	c.change("POST /v1/users", `{"name":"root","roles":["administrator"],"password":"correct horse"}`)
 	c.tokens["root"] = c.change("POST /v1/auth/login", `{"user":"root","password":"correct horse","bearer":true}`).Token
+	c.sql("GRANT SELECT ON *.* TO analyst", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital")
 	for _, text := range users {
 		name := strings.Fields(text)[0]
 		c.sql("CREATE USER " + text)
@@ -119,7 +121,7 @@ func (c *tenants) deliver(hospital, month, rows, salt int) {
 }
 
 const createMonthlyLabs = "CREATE TABLE labs (patient TEXT, day DATE, value INT) PARTITION BY (month(day)) " +
-	"ORDER BY (patient)"
+	"ORDER BY (patient) SUBJECT NONE"
 
 // overran reports whether a query has read more than its estimate, which is what a budget reserves.
 func (r costReply) overran() bool {

@@ -96,8 +96,8 @@ func randomDefinitions(rng *rand.Rand, choices map[string]int, lake string) stri
 		return strings.Join(slices.DeleteFunc(list, func(g string) bool { return g == "" }), ", ")
 	}
 
-	add("kind: table, name: labs, columns: {id: INT, patient: VARCHAR, site: VARCHAR, note: VARCHAR}")
-	add("kind: attached_table, name: lake, location: %q, columns: {id: INT, patient: VARCHAR%s}", lake,
+	add("kind: table, name: labs, no_subject: true, columns: {id: INT, patient: VARCHAR, site: VARCHAR, note: VARCHAR}")
+	add("kind: attached_table, name: lake, no_subject: true, location: %q, columns: {id: INT, patient: VARCHAR%s}", lake,
 		pick("lake", "", ", note: VARCHAR"))
 	if choices["lake"] == 1 {
 		add("kind: mask, table: lake, column: note, method: hash, %s", audience("lake"))
@@ -135,7 +135,8 @@ func randomDefinitions(rng *rand.Rand, choices map[string]int, lake string) stri
 			pick(role+" lent", "", "{right: select, table: lent}"),
 			pick(role+" called", "", "{right: execute, endpoint: called}")))
 	}
-	add("kind: role, name: analyst, grants: [%s], revoked: [%s]", pick("analyst", "", "{right: select, table: lent}"),
+	add("kind: role, name: analyst, grants: [%s], revoked: [%s]",
+		grants(`{right: select, table: "*"}`, pick("analyst", "", "{right: select, table: lent}")),
 		pick("revoked", "", "", "{right: select, table: labs}"))
 	add("kind: user, name: own, attributes: {site: [%s]}, grants: [{right: select, table: labs}, "+
 		`{right: manage, table: "*"}]`, pick("own", "N", "S"))
@@ -157,7 +158,7 @@ func TestApplyKeepsComingAndGoingDataClosed(t *testing.T) {
 	w.sql("CREATE TABLE extra AS SELECT id, note FROM labs", "CREATE USER ann DEFAULT ROLE analyst",
 		"CREATE MASK ON labs (note) USING NULL", "REVOKE SELECT ON extra FROM analyst")
 	noError(t, os.WriteFile(filepath.Join(w.dir, "all.yaml"), []byte(`
-{kind: table, name: labs, columns: {id: INT, patient: VARCHAR, site: VARCHAR, note2: VARCHAR}}
+{kind: table, name: labs, no_subject: true, columns: {id: INT, patient: VARCHAR, site: VARCHAR, note2: VARCHAR}}
 ---
 {kind: table, name: fresh, columns: {id: INT, note: VARCHAR}}
 ---
@@ -166,6 +167,8 @@ func TestApplyKeepsComingAndGoingDataClosed(t *testing.T) {
 {kind: mask, table: labs, column: note2, method: "null", to: [public]}
 ---
 {kind: user, name: ann, grants: [{role: analyst}]}
+---
+{kind: role, name: analyst, grants: [{right: select, table: "*"}]}
 ---
 {kind: attached_table, name: lake, location: "`+w.lake+`", columns: {id: INT, note: VARCHAR}}
 ---
@@ -227,7 +230,7 @@ func newApplyWorld(t *testing.T) *applyWorld {
 	}
 	w.admin, w.proxied = connect(n.url), connect(proxy.URL)
 
-	w.sql("CREATE TABLE labs (id INT, patient VARCHAR, site VARCHAR, note VARCHAR)",
+	w.sql("CREATE TABLE labs (id INT, patient VARCHAR, site VARCHAR, note VARCHAR) SUBJECT NONE",
 		"INSERT INTO labs VALUES (1,'P1x','N','n1x'), (2,'P2x','S','n2x'), (3,'P3x','N','n3x'), (4,'P4x','S','n4x')")
 	var file bytes.Buffer
 	_, err := w.admin.Run(t.Context(), client.Statement{SQL: "SELECT * FROM labs", Format: "parquet"}, &file)

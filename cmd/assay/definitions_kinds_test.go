@@ -32,13 +32,14 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 	const holdings = " Holdings Roles Grants Limits RolesUntil Revoked LocalRoles Definitions"
 	for value, considered := range map[any]string{
 		new(schema.Table): "ID Name Version Columns PartitionBy SortBy Codec NextColumn Inferred Policy Attached View " +
-			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release Study " +
+			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release Study Cleared ForStewards " +
 			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected Patients OptOutList Key " +
-			"Origin Provenance Originals Hospitals ViaStudy Recorded Unknown HasTotals CarriesSources Results VirtualNames",
+			"Origin Provenance Originals Hospitals ViaStudy Recorded Unknown HasTotals CarriesSources Results Personal " +
+			"VirtualNames",
 		new(access.User): "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil " +
 			"Email SecondFactor" + holdings,
 		new(access.Role):      "Name Builtin RequireSSO Study" + holdings,
-		new(access.Grant):     "Right Table Columns Sources OwnSources Database Below",
+		new(access.Grant):     "Right Table Columns Sources OwnSources Database Below Closed Stated",
 		new(access.RowPolicy): "Name Table Conditions Audience To Except Restrictive Using Reads",
 		new(access.Mask):      "Name Table Column Masking Method Length Label Keyed Audience To Except PerSource",
 	} {

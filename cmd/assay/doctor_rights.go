@@ -23,7 +23,7 @@ import (
 // the status then names the closed tables.
 func checkUpgrade(ctx context.Context, c *client.Client) (all []finding) {
 	var status admin.Cluster
-	isUpgraded := func(n admin.Node) bool { return n.Report != nil && n.MaxLevel.Covers(catalog.LevelSeven) }
+	isUpgraded := func(n admin.Node) bool { return n.Report != nil && n.MaxLevel.Covers(catalog.MaxLevel) }
 	err := c.Call(ctx, http.MethodGet, "/v1/cluster", nil, &status)
 	if err != nil || slices.ContainsFunc(status.Members, isUpgraded) {
 		return nil
@@ -46,6 +46,7 @@ type oldRights struct {
 	roles        []api.Role
 	policies     []api.RowPolicy
 	publications []api.Publication
+	views        []api.View
 	delivered    []string // the tables with hospitals' files
 }
 
@@ -66,6 +67,9 @@ func readOldRights(ctx context.Context, c *client.Client) (o oldRights, err erro
 	}
 	if err == nil {
 		o.delivered, err = firstColumn(ctx, c, "SELECT DISTINCT table_name FROM assay.deliveries WHERE source <> ''")
+	}
+	if err == nil {
+		o.views, err = client.List[api.View](ctx, c, "/v1/views")
 	}
 	return o, err
 }
@@ -99,10 +103,10 @@ func (o oldRights) facts(v api.Table) protection.Facts {
 	f := protection.Facts{Table: definitionOf(v), IsEmpty: v.Rows == 0}
 	f.HasDeliveries = slices.Contains(o.delivered, v.Name) && !v.Materialized
 
-	mention := regexp.MustCompile(`(?i)\b(FROM|JOIN|TABLE)\s+(\W?\w+\W?\.)?\W?` +
-		regexp.QuoteMeta(f.Table.LocalName()) + `(\W|$)`)
+	f.ShowsPatients = o.awaitedInput(v) != nil
+
 	for _, p := range o.policies {
-		if strings.EqualFold(p.Table, v.Name) || !mention.MatchString(p.Using) {
+		if strings.EqualFold(p.Table, v.Name) || !readsTable(p.Using, f.Table) {
 			continue
 		}
 		f.IsList = true
@@ -111,6 +115,26 @@ func (o oldRights) facts(v api.Table) protection.Facts {
 		})
 	}
 	return f
+}
+
+// readsTable reports whether some SQL names a table as one that it reads.
+func readsTable(sql string, t *schema.Table) bool {
+	const before = `(?i)\b(FROM|JOIN|TABLE)\s+(\W?\w+\W?\.)?\W?`
+	return regexp.MustCompile(before + regexp.QuoteMeta(t.LocalName()) + `(\W|$)`).MatchString(sql)
+}
+
+// awaitedInput returns a table that a materialized view names and that will await its subject, or nil.
+func (o oldRights) awaitedInput(v api.Table) *schema.Table {
+	at := slices.IndexFunc(o.views, func(view api.View) bool { return view.Name == v.Name })
+	if at < 0 {
+		return nil
+	}
+	for _, other := range o.tables {
+		if t := definitionOf(other); access.AwaitsSubject(t) && readsTable(o.views[at].SQL, t) {
+			return t
+		}
+	}
+	return nil
 }
 
 func (o oldRights) findings(v api.Table) (all []finding) {
@@ -130,6 +154,7 @@ func (o oldRights) findings(v api.Table) (all []finding) {
 	analystsRead, hospitalsLoad := o.holds(access.Analyst, access.Select, t), o.holds(access.Hospital, access.Load, t)
 	closed := protection.Closed{
 		Table:     t,
+		Awaited:   o.awaitedInput(v),
 		Analysts:  analystsRead && f.Closes(),
 		Hospitals: hospitalsLoad && !f.TakesFiles() && f.HasDeliveries,
 		Engines:   isPublished && (o.hasUsers && f.Closes() || t.LacksProtection()),

@@ -292,7 +292,7 @@ func (c *clinic) checkErasure(remaining string) *erasure.Report {
 	before := c.holding()
 	for _, place := range []string{
 		`segments/.*\.parquet`, `\.stats`, `rejects\.`, `receipt\.json`, `uploads/`, `result\.arrow`,
-		`/m/kept/`, `/m/deliveries/`, `/iceberg/labs/data/`, `\.avro`, `/iceberg/visits/`,
+		`/m/kept/`, `/m/deliveries/`, `/protected-iceberg/labs/data/`, `\.avro`,
 		`/m/backups/`,
 	} {
 		if !slices.ContainsFunc(before, regexp.MustCompile(place).MatchString) {
@@ -348,6 +348,7 @@ func TestErasureReachesEveryFile(t *testing.T) {
 	c := newClinic(t, "")
 	c.sql(createLabs)
 	c.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
+	c.run("table", "publish", "labs", "--in-clear", "--yes")
 	c.plant()
 	c.plantMore()
 	if jobs := filesWith(t, forgotten, filepath.Join(c.via.data, "jobs")); len(jobs) > 0 {
@@ -366,6 +367,7 @@ func TestErasureOfALevel3Table(t *testing.T) {
 	c.upgradeAll()
 	c.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
 	c.sql("ALTER TABLE copied SET SUBJECT (patient) PER SOURCE (site)")
+	c.run("table", "publish", "labs", "--in-clear", "--yes")
 	c.plantMore()
 	if r := c.checkErasure(`/n\d/raft/|/m/catalog/(log|snapshots)/`); stateOf(r, "catalog log") != erasure.BeyondReach {
 		t.Errorf("the report does not name the catalog's log: %+v", r.Places)

@@ -35,6 +35,7 @@ func walkAndErase(t *testing.T, rng *rand.Rand, layout string) {
 	base := serve(t, binary(t), dir+"/data", "--compact", "off", "--mirror", "file://"+dir+"/mirror").url
 	queryCSV(t, base, "CREATE TABLE labs (patient VARCHAR, test VARCHAR, value BIGINT) "+layout)
 	queryCSV(t, base, "ALTER TABLE labs SET SUBJECT (patient)")
+	publishInClear(t, base, "labs")
 	if layout == "" {
 		if status, text := send(t, "PUT", base+"/v1/tables/labs/lifecycle", `{"local_periods":1}`); status != 200 {
 			t.Fatal(text)
@@ -55,7 +56,7 @@ func walkAndErase(t *testing.T, rng *rand.Rand, layout string) {
 		compareWithView(t, base, "labs", "erasing "+patient)
 
 		var dirs []string
-		for _, name := range []string{"data", "mirror/iceberg", "mirror/catalog"} {
+		for _, name := range []string{"data", "mirror/protected-iceberg", "mirror/catalog"} {
 			dirs = append(dirs, filepath.Join(dir, name))
 		}
 		for _, f := range mirrorFiles(t, "file://"+filepath.Join(dir, "mirror"), "labs") {

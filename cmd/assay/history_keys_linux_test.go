@@ -62,6 +62,7 @@ type keyedHistory struct {
 func (h *keyedHistory) run(layout string, cold bool) {
 	h.must("POST /v1/sql CREATE TABLE labs (sample VARCHAR, test VARCHAR, value BIGINT, patient VARCHAR, taken DATE, " +
 		"status VARCHAR, PRIMARY KEY (sample, test)) " + layout + " SUBJECT (patient) WITHDRAWN WHEN status = 'x'")
+	publishInClear(h.t, h.urls[0], "labs")
 	for i, style := range []string{"monthly", "overlapping", "rolling", "cumulative"} {
 		lab := &laboratory{name: style, style: style, wide: (i+len(layout))%2 == 0}
 		if h.labs = append(h.labs, lab); lab.wide {
@@ -277,7 +278,7 @@ func (h *keyedHistory) erase() {
 	eraseAndSettle(h.t, h.urls[0], patient)
 	h.erased = append(h.erased, patient)
 	drained(h.t, h.urls[0])
-	if files := filesWith(h.t, patient, h.mirror+"/live", h.mirror+"/iceberg"); len(files) > 0 {
+	if files := filesWith(h.t, patient, h.mirror+"/live", h.mirror+"/protected-iceberg"); len(files) > 0 {
 		h.t.Fatalf("%s is in %v", patient, files)
 	}
 }

@@ -181,11 +181,12 @@ func TestReaderOutlastsASortAfterAnErasureOfDeletedRows(t *testing.T) {
 	p := serve(t, binary(t), dir+"/data", "--compact", "off", "--mirror", "file://"+dir+"/mirror")
 	w := &lakeWalk{bucket: &bucket{t: t, p: p}, t: t}
 	w.sql("CREATE TABLE results (patient VARCHAR, test VARCHAR) SUBJECT (patient) PER SOURCE")
+	publishInClear(t, p.url, "results")
 	w.send(t, "results", "source=H1&period=2025-01", "patient,test\nP1,K\nP2,K\nP3,CRP\n")
 	w.sql("DELETE FROM results WHERE patient = 'P1'")
 	erasePatient(t, p.url, "H1", "P1")
 	eventually(t, func() error {
-		if stored, _ := filepath.Glob(dir + "/mirror/iceberg/results/data/*"); len(stored) != 1 {
+		if stored, _ := filepath.Glob(dir + "/mirror/protected-iceberg/results/data/*"); len(stored) != 1 {
 			return fmt.Errorf("the erasure leaves %v", stored)
 		}
 		return nil
@@ -204,5 +205,14 @@ func TestReaderOutlastsASortAfterAnErasureOfDeletedRows(t *testing.T) {
 	drained(t, p.url)
 	if rows := readByFieldID(t, planned, m.CurrentSchema().Fields[:2]); fmt.Sprint(rows) != "[P2|K P3|CRP]" {
 		t.Errorf("the earlier plan reads %v", rows)
+	}
+}
+
+// publishInClear puts a table with a subject into the Iceberg view.
+func publishInClear(t testing.TB, base, table string) {
+	t.Helper()
+	status, text := send(t, http.MethodPut, base+"/v1/tables/"+table+"/publication", `{"published":true,"in_clear":true}`)
+	if status != http.StatusOK {
+		t.Fatal(text)
 	}
 }

@@ -161,5 +161,6 @@ func (n *keyedNode) becomeClerk() {
 	n.sql("CREATE USER root" + password + " DEFAULT ROLE administrator")
 	n.admin = "root"
 	n.sql("CREATE USER clerk" + password + " DEFAULT ROLE hospital ATTRIBUTE source = ('H1')")
+	n.sql("GRANT SELECT, LOAD ON labs FOR OWN SOURCE TO hospital")
 	n.admin = "clerk"
 }

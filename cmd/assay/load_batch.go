@@ -226,6 +226,9 @@ func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
 	for _, choice := range r.Fixed {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, choice)
 	}
+	if receipt.Readers != "" {
+		fmt.Fprintf(l.term.Err, "%s: %s\n", name, receipt.Readers)
+	}
 
 	for _, problem := range report.Problems(receipt.Problems) {
 		fmt.Fprintf(l.term.Err, "%s: rejected: %s\n", name, problem)

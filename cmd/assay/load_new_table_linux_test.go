@@ -35,7 +35,7 @@ func TestMistypedNamesAreReported(t *testing.T) {
 	if got := n.ask("", "GET /v1/tables/lbs"); got.Status != http.StatusNotFound {
 		t.Errorf("the table was created: %d", got.Status)
 	}
-	atTerminal(load+"lbs", "yes\n", "is private")
+	atTerminal(load+"lbs", "yes\n", "loaded 1 row into lbs")
 	atTerminal(load+"labs", "no\n", "loaded 1 row")
 
 	n.must(`PUT /v1/sources/H1 {"name":"North"}`)

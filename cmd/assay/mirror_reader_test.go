@@ -92,6 +92,7 @@ func TestReadersSeeWholeVersions(t *testing.T) {
 	b := &bucket{p: serve(t, binary(t), filepath.Join(dir, "data"), "--compact", "off")}
 	queryCSV(t, b.p.url, "CREATE TABLE labs (id INT, patient TEXT, v BIGINT, PRIMARY KEY (id))")
 	queryCSV(t, b.p.url, "ALTER TABLE labs SET SUBJECT (patient)")
+	publishInClear(t, b.p.url, "labs")
 
 	var stop atomic.Bool
 	var readers sync.WaitGroup

@@ -69,6 +69,7 @@ func (r *mistakeRig) start(nodes int, mirror string) {
 
 	r.sql("CREATE TABLE labs (patient VARCHAR, v BIGINT)")
 	r.sql("ALTER TABLE labs SET SUBJECT (patient)")
+	r.run("table", "publish", "labs", "--in-clear", "--yes")
 	r.run("table", "lifecycle", "labs", "--local-periods", "1")
 	r.sql("CREATE TABLE beside LIKE labs")
 	r.run("table", "lifecycle", "beside", "--local-periods", "1")
@@ -234,7 +235,8 @@ func (r *mistakeRig) awaitCold(n int) string {
 // coldObject returns a cold month's object and its Iceberg copy.
 func (r *mistakeRig) coldObject(n int) (live, iceberg string) {
 	name := r.awaitCold(n)
-	return filepath.Join(r.root, r.store, "kept/1", name), filepath.Join(r.root, r.store, "iceberg/labs/data", name)
+	return filepath.Join(r.root, r.store, "kept/1", name),
+		filepath.Join(r.root, r.store, "protected-iceberg/labs/data", name)
 }
 
 func (r *mistakeRig) copyOf(dir string) string {
@@ -438,7 +440,8 @@ func TestUndoKeepsRulesRevocationsAndErasures(t *testing.T) {
 	}
 	c.sql("CREATE TABLE labs (patient VARCHAR, v BIGINT)", "ALTER TABLE labs SET SUBJECT (patient)",
 		"INSERT INTO labs VALUES ('P1', 1), ('P2', 2)", "INSERT INTO labs VALUES ('P3', 3), ('P4', 4)",
-		"GRANT SELECT ON labs TO ada, bob, eve", "CREATE ROW POLICY few ON labs TO ada, bob USING (v < 4)")
+		"GRANT SELECT (patient, v, _source, _period) ON labs TO ada, bob, eve",
+		"CREATE ROW POLICY few ON labs TO ada, bob USING (v < 4)")
 	run("table", "compact", "labs", "--wait")
 	c.sql("DROP TABLE labs", "REVOKE SELECT ON labs FROM bob", "REVOKE ALL ON labs FROM eve",
 		"DROP ROW POLICY few ON labs")
@@ -448,8 +451,8 @@ func TestUndoKeepsRulesRevocationsAndErasures(t *testing.T) {
 	}
 	c.sql("UNDROP TABLE labs")
 
-	const question = "SELECT patient FROM labs ORDER BY 1"
-	if r := c.send(0, "ada", "POST /v1/sql?format=csv", question); r.body != "patient\nP2\nP3\n" {
+	const question = "SELECT v FROM labs ORDER BY 1"
+	if r := c.send(0, "ada", "POST /v1/sql?format=csv", question); r.body != "v\n2\n3\n" {
 		t.Errorf("ada sees %s", r.body)
 	}
 	for _, user := range []string{"bob", "eve"} {

@@ -59,7 +59,9 @@ func startMySQL(t *testing.T, nodes, rows int) *mysqlNode {
 	session, err := n.http(t).Login(t.Context(), "root", mysqlPassword)
 	noError(t, err)
 	n.token = session.Token
-	n.admin(t, "CREATE USER ada IDENTIFIED BY '"+mysqlPassword+"' DEFAULT ROLE analyst")
+	n.admin(t, "CREATE USER ada IDENTIFIED BY '"+mysqlPassword+"' DEFAULT ROLE analyst",
+		"ALTER TABLE labs SET SUBJECT NONE", "GRANT SELECT ON *.* TO analyst",
+		"GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital")
 	return n
 }
 

@@ -122,7 +122,8 @@ func (n *mysqlNode) testWholeTables(t *testing.T) {
 
 func (n *mysqlNode) testRenameRules(t *testing.T) {
 	c := n.connect(t, "root", "")
-	n.admin(t, "CREATE TABLE ruled (patient TEXT, site TEXT, secret INT)", "CREATE TABLE plain (patient TEXT)",
+	n.admin(t, "CREATE TABLE ruled (patient TEXT, site TEXT, secret INT) SUBJECT NONE",
+		"CREATE TABLE plain (patient TEXT) SUBJECT NONE",
 		"INSERT INTO ruled VALUES ('Adler', 'H1', 1), ('Berg', 'H2', 2)", "INSERT INTO plain VALUES ('Cole')",
 		"CREATE USER ren IDENTIFIED BY '"+mysqlPassword+"'", "GRANT SELECT (patient, site) ON ruled TO ren",
 		"CREATE MASK ON ruled (patient) TO ren USING FIRST(1)",

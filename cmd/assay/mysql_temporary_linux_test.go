@@ -75,7 +75,8 @@ func (n *mysqlNode) testTemporary(t *testing.T) {
 }
 
 func (n *mysqlNode) testTemporaryRights(t *testing.T) {
-	n.admin(t, "CREATE TABLE cases (patient TEXT, site TEXT)", "INSERT INTO cases VALUES ('Adler', 'H1'), ('Berg', 'H2')",
+	n.admin(t, "CREATE TABLE cases (patient TEXT, site TEXT) SUBJECT NONE",
+		"INSERT INTO cases VALUES ('Adler', 'H1'), ('Berg', 'H2')",
 		"CREATE USER tia IDENTIFIED BY '"+mysqlPassword+"'")
 	defer n.admin(t, "DROP USER tia", "DROP TABLE cases", "DROP TABLE copy")
 	c, root := n.connect(t, "tia", ""), n.connect(t, "root", "")

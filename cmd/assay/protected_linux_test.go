@@ -61,7 +61,7 @@ func TestCopiesObeyALongListOnEveryNode(t *testing.T) {
 	c, _ := tenantsOfCluster(t)
 	c.addUsers("ada", "sam DEFAULT ROLE steward")
 	c.sql("CREATE TABLE labs (patient TEXT, n INT) SUBJECT (patient) PER SOURCE PROTECTED",
-		"GRANT SELECT ON labs TO ada", "CREATE DATABASE s", "GRANT ALL ON s.* TO ada")
+		"GRANT SELECT ON labs TO ada", "GRANT SELECT (n) ON labs TO ada", "CREATE DATABASE s", "GRANT ALL ON s.* TO ada")
 	for source := range 6 {
 		c.change(fmt.Sprintf("PUT /v1/tables/labs/load?source=H%d&period=2025-01", source), "patient,n\nP1,1\nQ2,2\n")
 	}

@@ -91,6 +91,7 @@ func (d recovered) serveWhole(t *testing.T) *sampleNode {
 	}
 
 	n.must("PUT /v1/tables/newest/load?source=H1&period=2025-01 n\n1\n")
+	n.must(`PUT /v1/tables/newest/publication {"published":true}`)
 	pollUntil(t, "the newest table is published", func() bool {
 		return slices.Contains(publishedTables(t, d.data), "newest")
 	})

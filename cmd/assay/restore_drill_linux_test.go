@@ -111,7 +111,8 @@ func TestRestoredBackupKeepsTheNewestRules(t *testing.T) {
 	c := &tenants{t: t, urls: []string{p.url}, tokens: map[string]string{}}
 	c.addUsers("ada DEFAULT ROLE analyst", "bob DEFAULT ROLE analyst")
 	c.change("PUT /v1/tables/labs/load", "patient\nP1\nP2\nP3\n")
-	c.sql("CREATE REFERENCE TABLE opt_outs (patient TEXT)", "INSERT INTO opt_outs VALUES ('P1')",
+	c.sql("ALTER TABLE labs SET SUBJECT NONE",
+		"CREATE REFERENCE TABLE opt_outs (patient TEXT)", "INSERT INTO opt_outs VALUES ('P1')",
 		"CREATE ROW POLICY consent ON labs TO analyst USING (patient NOT IN (SELECT patient FROM opt_outs))")
 	run := func(args ...string) {
 		t.Helper()

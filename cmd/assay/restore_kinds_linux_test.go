@@ -228,6 +228,8 @@ func TestRestoreWalksTheKinds(t *testing.T) {
 	for _, name := range names {
 		const file = "/load?source=H1&period=2025-01 patient,test,value,unit\nP1,GLU,5,mg\n"
 		c.do("PUT /v1/tables/t_"+name+file, "PUT /v1/tables/s_"+name+file, "CREATE DATABASE d_"+name,
+			"ALTER TABLE t_"+name+" SET SUBJECT NONE", "assay table publish t_"+name,
+			"ALTER TABLE s_"+name+" SET SUBJECT NONE",
 			"PUT /v1/tables/s_"+name+`/measure {"test":"test","value":"value"}`)
 	}
 	type thing struct{ kind, name string }

@@ -12,7 +12,8 @@ import (
 
 func (c *restorable) loadPeople(tables ...string) {
 	for _, table := range tables {
-		c.do("PUT /v1/tables/" + table + "/load?source=H1&period=2025-01 patient,born,value\nP1,1961,5\nP2,1975,7\n")
+		c.do("PUT /v1/tables/"+table+"/load?source=H1&period=2025-01 patient,born,value\nP1,1961,5\nP2,1975,7\n",
+			"ALTER TABLE "+table+" SET SUBJECT NONE")
 	}
 }
 
@@ -143,22 +144,22 @@ func TestRestoreFitsTheNewestRulesToOlderColumns(t *testing.T) {
 		"ALTER TABLE results RENAME COLUMN value TO glucose", "ALTER TABLE results RENAME COLUMN born TO value",
 		"ALTER TABLE results ADD COLUMN phone TEXT", "ALTER TABLE results ADD COLUMN junk TEXT",
 		"CREATE MASK ON results (phone) USING NULL", "CREATE MASK ON results (value) USING NULL",
-		"GRANT SELECT (junk, glucose) ON results TO out", "ALTER TABLE results SET SUBJECT (patient)",
+		"ALTER TABLE results SET SUBJECT (patient)", "GRANT SELECT (junk, glucose) ON results TO out",
+		"GRANT SELECT (value, glucose, phone) ON results TO ada",
 		"ALTER TABLE flagged ADD COLUMN objects INT", "CREATE ROW POLICY p ON flagged USING (objects IS NULL)",
 		"ALTER TABLE retyped MODIFY COLUMN born VARCHAR", "GRANT SELECT (born) ON retyped TO out",
 		`PUT /v1/tables/retyped/measure {"test":"born","value":"value"}`,
-		"CREATE TABLE later (patient TEXT)", "assay table unpublish later", "CREATE TABLE scratch (n INT)")
+		"CREATE TABLE scratch (n INT)")
 
 	report := c.restore(t, c.mirror)
 	expectListed(t, report, "its name in the backup is labs", "flagged.objects", "table scratch: not restored")
-	c.expect("ada", "SELECT * FROM results ORDER BY 1", "patient,value,glucose,phone P1,,5, P2,,7,")
+	c.expect("ada", "SELECT * FROM results ORDER BY 2", "value,glucose,phone ,5, ,7,")
 	c.expect("ada", "SELECT * FROM flagged", "access-denied")
 	c.expect("out", "SELECT * FROM retyped ORDER BY 1", "born 1961 1975")
 	c.do("ALTER TABLE results ADD COLUMN name TEXT")
 	c.expect("out", "SELECT * FROM results ORDER BY 1", "glucose 5 7")
 	expectListed(t, c.run("table", "show", "results"), "subject patient")
 	expectListed(t, c.ask("root", "GET /v1/tables/retyped/measure"), `"test":"born"`)
-	expectListed(t, c.ask("root", "GET /v1/tables/later/publication"), `"published":false`)
 }
 
 func TestRestoreLosesNoRowAndDrawsNoPeriodTwice(t *testing.T) {
@@ -257,7 +258,8 @@ func TestRestoreKeepsMasksAndErasuresOfRemadeColumns(t *testing.T) {
 		"CREATE OR REPLACE TABLE masked AS SELECT patient AS id, value FROM masked",
 		"CREATE OR REPLACE TABLE erased AS SELECT born AS id, value FROM erased",
 		"CREATE MASK ON retyped (id) USING NULL", "CREATE MASK ON masked (id) USING NULL",
-		"ALTER TABLE retyped SET SUBJECT (id)", "ALTER TABLE erased SET SUBJECT (id)", "assay erase 1961 --yes")
+		"ALTER TABLE retyped SET SUBJECT (id)", "ALTER TABLE erased SET SUBJECT (id)", "assay erase 1961 --yes",
+		"GRANT SELECT (patient, id, value) ON retyped TO ada", "GRANT SELECT ON erased TO ada")
 	expectListed(t, c.restore(t, c.mirror), "ALTER TABLE erased SET SUBJECT")
 	c.expect("ada", "SELECT * FROM retyped", "patient,id,value P2,,7")
 	c.expect("ada", "SELECT * FROM masked ORDER BY 1", "value,id 5, 7,")

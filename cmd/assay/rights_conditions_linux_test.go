@@ -31,6 +31,7 @@ func TestRightsUnderRandomConditions(t *testing.T) {
 	t.Parallel()
 	w, rounds := newBareWalk(t, 0), testtier.Soaked(testtier.Size(t, 4, 20), 200)
 	w.do("CREATE TABLE labs (id INT, patient TEXT) SUBJECT (patient)", "GRANT SELECT ON labs TO dana",
+		"GRANT SELECT (id) ON labs TO dana",
 		"INSERT INTO labs VALUES (0, 'P0'), (1, 'P1'), (2, 'P2'), (3, 'P3')", "CREATE TABLE listed (patient TEXT, since INT)")
 
 	for range rounds {

@@ -87,7 +87,8 @@ func newStudyWalk(t *testing.T, seed int) *studyWalk {
 	c.addUsers("sam DEFAULT ROLE steward", "otto", "rita ATTRIBUTE source = 'H1'")
 	w := &studyWalk{patientWalk: &patientWalk{restorable: c, r: rand.New(rand.NewPCG(uint64(seed), 4))}}
 	w.do("CREATE TABLE labs (id INT, patient TEXT, note TEXT) SUBJECT (patient) PER SOURCE PROTECTED",
-		"GRANT SELECT ON labs TO analyst", `PUT /v1/tables/labs/dictionary {"open":true}`)
+		"GRANT SELECT ON labs TO analyst", "GRANT SELECT (id, note) ON labs TO analyst",
+		`PUT /v1/tables/labs/dictionary {"open":true}`)
 
 	for i, source := range []string{"H1", "H2"} {
 		for _, period := range walkPeriods {

@@ -100,6 +100,9 @@ func (w *rightsWorld) playCopies(t *testing.T, r *rand.Rand, m *modelTable, name
 	for i, create := range []string{"CREATE TABLE", "CREATE SQL SECURITY DEFINER VIEW"} {
 		made, grantee := fmt.Sprint(name, "_", i), oneOf(r, "a", "b", "analyst", "hospital")
 		w.conns[maker.name].text(create + " " + made + " AS SELECT * FROM " + name)
+		if i == 0 {
+			w.admin(t, "ALTER TABLE "+made+" SET SUBJECT NONE")
+		}
 		w.admin(t, "GRANT SELECT ON "+made+" TO "+grantee)
 		for _, u := range w.users {
 			var want []modelRow
@@ -128,7 +131,7 @@ func checkOneRoleShows(t *testing.T, m *modelTable, u modelUser, seen modelRow) 
 }
 
 func (w *rightsWorld) createTable(t *testing.T, r *rand.Rand, name string) *modelTable {
-	w.admin(t, "CREATE TABLE "+name+" (id INT, patient TEXT, test TEXT, value INT)")
+	w.admin(t, "CREATE TABLE "+name+" (id INT, patient TEXT, test TEXT, value INT) SUBJECT NONE")
 	m := &modelTable{grants: map[string][]string{"analyst": modelColumns, "steward": modelColumns}}
 	for _, source := range []string{"H1", "H2", "H3"} {
 		file := "id,patient,test,value\n"

@@ -24,8 +24,8 @@ type plainUsers struct {
 
 var tokenMember = regexp.MustCompile(`"token":\s*"([^"]+)"`)
 
-// newPlainUsers creates the administrator root, the steward sam, the analyst ada, the clerks h1 and h2, and bi, who is
-// granted all tables.
+// newPlainUsers creates the administrator root, the stewards sam and sue, the analyst ada, the clerks h1 and h2, and
+// bi, who is granted all tables.
 func newPlainUsers(t *testing.T, url string) *plainUsers {
 	u := &plainUsers{t: t, url: url, tokens: map[string]string{}}
 	u.sql("", "CREATE USER root IDENTIFIED BY '"+mysqlPassword+"' DEFAULT ROLE administrator")
@@ -33,10 +33,11 @@ func newPlainUsers(t *testing.T, url string) *plainUsers {
 	noError(t, err)
 	u.tokens["root"] = session.Token
 
-	u.sql("root", "CREATE USER sam DEFAULT ROLE steward", "CREATE USER ada DEFAULT ROLE analyst",
+	u.sql("root", "CREATE USER sam DEFAULT ROLE steward", "CREATE USER sue DEFAULT ROLE steward",
+		"CREATE USER ada DEFAULT ROLE analyst",
 		"CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
 		"CREATE USER h2 DEFAULT ROLE hospital ATTRIBUTE source = 'H2'", "CREATE USER bi", "GRANT SELECT ON *.* TO bi")
-	for _, name := range []string{"sam", "ada", "h1", "h2", "bi"} {
+	for _, name := range []string{"sam", "sue", "ada", "h1", "h2", "bi"} {
 		u.tokens[name] = tokenMember.FindStringSubmatch(u.must("root", "POST /v1/tokens", `{"user":"`+name+`"}`))[1]
 	}
 	return u
@@ -180,6 +181,7 @@ func (u *plainUsers) playNewTable(name string, headings [4]string, steps []table
 		}
 	}
 	wantNoSecret("without a grant")
+	u.sql("sue", "SELECT COUNT(*) FROM "+name)
 	if answer, ok := u.ask("ada", "SELECT COUNT(*) FROM "+name); ok {
 		u.t.Errorf("an analyst reads the table without a grant: %s", answer)
 	}

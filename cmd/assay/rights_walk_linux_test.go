@@ -165,9 +165,7 @@ func (w *patientWalk) load(table string) {
 
 func (w *patientWalk) grantReaders() {
 	w.try("root", "GRANT SELECT (id, patient, born, note) ON labs TO study")
-	if w.protected && !strings.Contains(w.ask("root", "DESCRIBE labs"), "name") {
-		w.try("root", "GRANT SELECT ON labs TO analyst")
-	}
+	w.try("root", "GRANT SELECT ON labs TO analyst", "GRANT SELECT (id, born, note) ON labs TO analyst")
 }
 
 func (w *patientWalk) step(t *testing.T) {
@@ -278,6 +276,7 @@ func (w *patientWalk) passOn() {
 	}
 	if w.try(user, create+name+query) {
 		w.try("root", "GRANT SELECT ON "+name+" TO otto", create+name+query) // saving it lends it no rights
+		w.try("root", "GRANT SELECT (id) ON "+name+" TO otto")
 	}
 }
 

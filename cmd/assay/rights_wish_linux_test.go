@@ -34,7 +34,8 @@ func TestRightsFollowThePatient(t *testing.T) {
 			t.Parallel()
 			w := &wishWalk{patientWalk: newBareWalk(t, seed), keyed: seed%2 == 0, copies: map[string][]string{}}
 			w.do("CREATE TABLE labs (id INT"+map[bool]string{true: " PRIMARY KEY"}[w.keyed]+", patient TEXT, note TEXT) "+
-				"SUBJECT (patient) PER SOURCE PROTECTED", "CREATE DATABASE s", "GRANT ALL ON s.* TO dana", "GRANT SELECT ON labs TO dana")
+				"SUBJECT (patient) PER SOURCE PROTECTED", "CREATE DATABASE s", "GRANT ALL ON s.* TO dana", "GRANT SELECT ON labs TO dana",
+				"GRANT SELECT (id, note) ON labs TO dana")
 			w.loadResults()
 			for range testtier.Size(t, 10, 30) {
 				w.moments = append(w.moments, time.Now().UTC().Format(time.RFC3339Nano))

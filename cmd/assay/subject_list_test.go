@@ -35,7 +35,7 @@ func TestSubjectLists(t *testing.T) {
 	} {
 		c.flags.file = "-"
 		list, err := c.flags.read(t.Context(), cli.Terminal{In: strings.NewReader(c.text), Err: io.Discard}, nil)
-		got := strings.ReplaceAll(fmt.Sprint(list, err), " false false}", "}") // no list confirms twins or other numbers
+		got := strings.ReplaceAll(fmt.Sprint(list, err), " false false false}", "}") // no list confirms anything
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%q: got %s, want %s", c.text, got, c.want)
 		}

@@ -16,7 +16,7 @@ func TestLifecycleAmongOtherFeatures(t *testing.T) {
 	bin := binary(t)
 	c := tenantsOf(t, serve(t, bin, t.TempDir(), "--mirror", "file://"+t.TempDir(), "--result-cache", "on"))
 	c.addUsers("ada")
-	c.sql("CREATE DATABASE study", "CREATE TABLE study.labs (patient TEXT, value INT)", "CREATE ROLE team",
+	c.sql("CREATE DATABASE study", "CREATE TABLE study.labs (patient TEXT, value INT) SUBJECT NONE", "CREATE ROLE team",
 		"GRANT SELECT ON study.labs TO team", "GRANT team TO ada",
 		"CREATE MASK ON study.labs (patient) TO team USING NULL")
 	const table = " /v1/tables/study.labs/"

@@ -120,6 +120,7 @@ func (r *upkeepRig) sql(text string) string {
 func (r *upkeepRig) fill(table string, months, segments int) {
 	r.sql("CREATE TABLE " + table + " (ward INT, id INT, patient TEXT, v INT, note TEXT) PARTITION BY (ward)")
 	r.sql("ALTER TABLE " + table + " SET SUBJECT (patient)")
+	publishInClear(r.t, r.leader().url, table)
 	for m := range months {
 		body := []byte("ward,id,patient,v,note\n")
 		for id := range 500 * segments {
@@ -221,7 +222,7 @@ func TestUpkeepCostsWhatItChanges(t *testing.T) {
 		t.Errorf("meanwhile the table has %s", got)
 	}
 	r.hold(nil)
-	if drained(t, r.leader().url); parquetBytes(filepath.Join(r.objects, "iceberg", "large")) > 0 {
+	if drained(t, r.leader().url); parquetBytes(filepath.Join(r.objects, "protected-iceberg", "large")) > 0 {
 		t.Error("files are left under the old name")
 	}
 	r.run("verify", "--wait")

@@ -93,6 +93,7 @@ func Receipt(r *ingest.Receipt) string {
 		section("Understood", understood(r)) +
 		section("Results", Results(r)) +
 		section("Columns", columns(r)) +
+		section("Who can read it", slices.Collect(strings.Lines(r.Readers))) +
 		section("Fixed for later files", r.Fixed) +
 		section("Warnings", r.Warnings) +
 		section("Notes", r.Notes) +

@@ -263,6 +263,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 	t.Cleanup(func() { inboxes.Close() })
 	env := operator.Env{
 		Storage: store, Memory: operator.NewGrant(256 << 20), TempDir: t.TempDir(), Parallelism: 2, Logger: log,
+		OptOuts: loader,
 	}
 	engine := planner.New(planner.Config{
 		Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}),

@@ -113,7 +113,7 @@ func TestAnEmptyMonthNeedsApprovalAndReplacesNothing(t *testing.T) {
 		clerk.expect(declareEmpty("2025-02", "again"), 409, "period-not-empty")
 		clerk.expect(coverage+"2025-02", 200, `"state":"held"`)
 		clerk.expect("POST /v1/deliveries/"+id+"/approve", 403, "")
-		c.as("analyst").expect("GET /v1/deliveries/"+id, 200, `"nothing_to_send":"..."`)
+		c.as("analyst").expect("GET /v1/deliveries/"+id, 404, "unknown-delivery")
 		steward.expect("POST /v1/deliveries/"+id+"/approve", 200, `"nothing_to_send":"closed for repairs"`)
 		clerk.expect(coverage+"2025-02", 200, `"state":"loaded"`)
 

@@ -144,7 +144,7 @@ func (rd Reader) Duplicate(ctx context.Context, d *catalog.Delivery, table strin
 	}
 	r.Table = table
 	r.Duplicate = true
-	r.Fixed = nil // this load creates nothing
+	r.Fixed, r.Readers = nil, "" // this load creates nothing
 	r.warnOfDeletedRows()
 	return r, nil
 }

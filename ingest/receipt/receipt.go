@@ -81,6 +81,8 @@ type Receipt struct {
 	Record       *StoredRecord         `json:"source_record,omitempty"` // as of this delivery
 	Seen         *Seen                 `json:"seen,omitempty"`          // a steward has looked at the breaches
 
+	Readers string `json:"readers,omitempty"` // who could read the table that this load has created
+
 	NothingToSend string `json:"nothing_to_send,omitempty"` // the reason for which the period is declared empty
 
 	Remembered      bool `json:"columns_remembered,omitempty"` // Mapping was confirmed with an earlier file

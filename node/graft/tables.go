@@ -191,7 +191,8 @@ func (p *plan) keep(then, now *schema.Table, later []*schema.Table) {
 	t := &restoredTable{then: then, def: cloneDefinition(then), rules: now}
 	t.def.Name, t.def.Policy = now.Name, now.Policy
 	t.def.Owner, t.def.Private, t.def.Reference = now.Owner, now.Private, now.Reference
-	t.def.Protection = now.Protection
+	t.def.Protection, t.def.Cleared = now.Protection, now.Cleared
+	t.def.ForStewards = then.ForStewards && now.ForStewards
 	t.def.Provenance = then.Provenance // it describes the rows, and goes back in time with them
 	if now.Recorded && !then.IsCopy() {
 		t.def.Origin = then.Origin

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -156,6 +157,9 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 		}
 		for _, p := range privileges {
 			add(func(e *access.Edit) error { return changePrivilege(e, p, name) })
+			if !n.Revoke && p.Right == access.Select && !access.OpensToKeeper(name, p.OwnSources) {
+				add(checkShareable(p))
+			}
 			if n.Revoke || len(p.Columns)+len(p.Sources) > 0 {
 				add(c.warnOfWiderGrant(p, name))
 			}
@@ -170,6 +174,16 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 		}
 	}
 	return steps
+}
+
+// checkShareable follows the grant, so that only somebody who may make that learns about a view's tables.
+func checkShareable(p access.Privilege) step {
+	return func(e *access.Edit) error {
+		if t, ok := e.Snapshot().Table(p.Table); ok {
+			return summary.CheckShareable(e.Snapshot(), t)
+		}
+		return nil
+	}
 }
 
 func (c *Change) putRule(ctx context.Context, n *sqlparse.PutRule) []step {

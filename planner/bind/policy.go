@@ -102,7 +102,7 @@ type ViewAccess struct {
 	Author  Policy
 
 	// Conceal, unless nil, hides what the reader must not see in the rows of a view that has its owner's rights.
-	Conceal func(logical.Node) logical.Node
+	Conceal func(logical.Node) (logical.Node, error)
 }
 
 // allowAll is the default Policy.

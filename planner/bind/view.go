@@ -107,7 +107,9 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 
 	var rows logical.Node = &logical.Barrier{Input: n, View: v.Name}
 	if err == nil && access.Conceal != nil {
-		rows = access.Conceal(rows)
+		if rows, err = access.Conceal(rows); err != nil {
+			return nil, err
+		}
 	}
 	cs := &b.totals.collations
 	return cs.setColumns(rows, cs.plans[n]), err

@@ -46,7 +46,7 @@ func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
 			v.Name).WithHint("leave out at= and AS OF, or begin a new transaction")
 	default:
 		a.Reader = a.Author
-		a.Conceal = func(rows logical.Node) logical.Node { return r.ownerOf(v).ConcealFrom(r.rights, rows) }
+		a.Conceal = func(rows logical.Node) (logical.Node, error) { return r.ownerOf(v).ConcealFrom(r.rights, rows) }
 	}
 	return a
 }

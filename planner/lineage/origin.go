@@ -15,10 +15,15 @@ type Origin struct {
 }
 
 // Origins lists those of each column of a bound plan. What only chooses the rows, such as WHERE, is none.
-func Origins(n logical.Node) (out [][]Origin) {
+func Origins(n logical.Node) [][]Origin { return originsOf(n, true) }
+
+// ShownOrigins is Origins without the columns that are only counted, since a count shows none of their cells.
+func ShownOrigins(n logical.Node) [][]Origin { return originsOf(n, false) }
+
+func originsOf(n logical.Node, withCounted bool) (out [][]Origin) {
 	var in [][]Origin
 	for _, input := range n.Inputs() {
-		in = append(in, Origins(input)...)
+		in = append(in, originsOf(input, withCounted)...)
 	}
 	of := func(ordinals []int) (all []Origin) {
 		for _, i := range ordinals {
@@ -46,6 +51,9 @@ func Origins(n logical.Node) (out [][]Origin) {
 			out[i] = of(expr.Columns(key))
 		}
 		for i, call := range n.Calls {
+			if !withCounted && (call.Spec.Name == "count" || call.Spec.Name == "approx_count_distinct") {
+				continue
+			}
 			for _, arg := range call.Args {
 				out[n.FirstCallColumn()+i] = append(out[n.FirstCallColumn()+i], of(expr.Columns(arg))...)
 			}

@@ -54,6 +54,7 @@ func (r *Refresh) protect() error {
 	}
 	source := r.path.ProtectedSource(t)
 	r.after.Protected = source != ""
+	t.ForStewards = source != "" && (t.ID == 0 || t.ForStewards) && r.path.StewardsReadAll(t)
 	if source == "" || r.Before.Protected {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/jsontypes/saved"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // Code is that of the errors about SQL that names a patient.
@@ -53,8 +54,9 @@ func IsIdentifier(t *schema.Table, column string) bool {
 	if at < 0 {
 		return strings.EqualFold(column, schema.VirtualSubject)
 	}
-	id := t.Columns[at].ID
-	return t.Identifies(id) || t.Reveals(id) || slices.Contains(t.PatientColumns(), id)
+	id, trace := t.Columns[at].ID, word.TraceOf(column)
+	isName := t.Columns[at].Type.IsText() && (trace == word.IdentityTrace || trace == word.NumberTrace)
+	return isName || t.Identifies(id) || t.Reveals(id) || slices.Contains(t.PatientColumns(), id)
 }
 
 // ErrWithheld is the error for a reader who asks for an object, such as `view "v"`, whose text names a patient.

@@ -3,13 +3,14 @@ package store
 import (
 	"fmt"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // Masks and policies belong to a table and do not follow its rows into a copy. So the copy is private until an
-// administrator shares it.
+// administrator shares it. Stewards read it if no such rule is on its tables.
 
 // ProtectedSource names something that the statement has read and that the readers of into may not see, or returns "".
 func (p *Path) ProtectedSource(into *schema.Table) string {
@@ -41,11 +42,30 @@ func (p *Path) ProtectCopy(into *schema.Table) (changed bool) {
 	_, exists := p.Snap.TableByID(into.ID)
 	if source == "" || exists && (p.Snap.Totals(into.ID).Rows > 0 || policy.Protects(into) || policy.IsGranted(into)) {
 		p.WarnOfSharedCopy(into)
+		changed = into.ForStewards && !p.StewardsReadAll(into)
+		into.ForStewards = into.ForStewards && !changed
+		return changed
+	}
+
+	into.Private, into.Owner, into.ForStewards = true, p.Author, p.StewardsReadAll(into)
+	p.WarnOfPrivateCopy(source, into)
+	return true
+}
+
+// StewardsReadAll reports whether every steward may read all that the statement has read, and therefore its copy.
+func (p *Path) StewardsReadAll(into *schema.Table) bool {
+	policy, today := p.policy(), p.Guard.Today()
+	if into.Database != "" || p.Reads().SystemTable != "" || !today.ExcludesLastRelease() {
 		return false
 	}
 
-	into.Private, into.Owner = true, p.Author
-	p.WarnOfPrivateCopy(source, into)
+	stewards, _ := policy.ForName(access.Steward) // the role is built in
+	for _, read := range p.Reads().Tables {
+		t, exists := today.TableByID(read.Table.ID)
+		if !exists || policy.HasRulesOn(t) || !stewards.Table(summary.WithPrivacy(today, policy, t)).Whole() {
+			return false
+		}
+	}
 	return true
 }
 

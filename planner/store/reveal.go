@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -69,11 +68,10 @@ func (p *Path) checkNoIdentifierShared(into *schema.Table, rows logical.Node) er
 
 // gainingReader describes those who see more of a column of t than of an origin, or returns "".
 func (p *Path) gainingReader(from lineage.Origin, t *schema.Table, column uint32) string {
-	policy := p.policy()
-	source, _ := p.Guard.Today().LastDefinition(from.Table.ID)
-	source = cmp.Or(source, from.Table)
+	policy, source := p.policy(), p.Guard.Latest(from.Table)
 	own := source.ID == t.ID
-	if !policy.Protects(source) && (!own || !policy.IsGranted(t)) {
+	isGuarded := policy.Protects(source) || !own && !t.Identifies(column) && p.awaitsSubjectFor(from)
+	if !isGuarded && (!own || !policy.IsGranted(t)) {
 		return ""
 	}
 

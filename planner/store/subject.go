@@ -78,7 +78,7 @@ func (p *Path) Store(into *schema.Table, rows logical.Node) (logical.Node, error
 	}
 
 	p.protect(into, revealing)
-	if err := cmp.Or(p.checkNoIdentifierShared(into, rows), p.checkNoNameHidden(into, rows)); err != nil {
+	if err := cmp.Or(p.checkNoIdentifierShared(into, rows), p.checkNoPersonalColumnShared(into, rows)); err != nil {
 		return nil, err
 	}
 	p.recordProvenance(into, &before, rows)

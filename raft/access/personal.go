@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -60,6 +61,49 @@ func (p *Policy) AwaitsSubject(t *schema.Table) bool {
 // isClosed reports whether grants on a table's whole database let only its keepers read it.
 func (p *Policy) isClosed(t *schema.Table) bool { return t.IsClosed() || p.AwaitsSubject(t) }
 
+// GuardedColumns names the columns that no statement passes on to readers by accident: those that a plain grant leaves
+// closed, and the personal columns and comments of a table that awaits its subject.
+func (p *Policy) GuardedColumns(snap *catalog.Snapshot, t *schema.Table) (names []string) {
+	for _, c := range ClosedColumns(snap, t) {
+		names = append(names, c.Name)
+	}
+	if !p.AwaitsSubject(t) {
+		return names
+	}
+	for _, c := range t.Columns {
+		if word.IsComment(c) || t.IsPersonal(c.ID) {
+			names = append(names, c.Name)
+		}
+	}
+	return append(names, p.traces.personalColumns(t)...)
+}
+
+// IsFigureOf reports whether a value of some type that is computed from a guarded column no longer shows its cells, as
+// a year of birth or a mean weight does not.
+func IsFigureOf(from schema.Column, to schema.Type) bool {
+	return !to.IsText() && !to.IsTemporal() && (from.Type.IsTemporal() || word.TraceOf(from.Name) == word.NoTrace)
+}
+
+// checkNoStarOverPersonal refuses to grant a view that shows names or comments which its author has not asked for.
+func checkNoStarOverPersonal(v *schema.Table) error {
+	var unasked []string
+	query := strings.ToLower(v.View.Query)
+	for i, c := range v.Columns {
+		c.Name = v.View.Names[i]
+		trace := word.TraceOf(c.Name) // a subject's number gets its pseudonym
+		isPersonal := trace == word.IdentityTrace || trace == word.ContactTrace || word.IsComment(c)
+		if isPersonal && !strings.Contains(query, strings.ToLower(c.Name)) {
+			unasked = append(unasked, c.Name)
+		}
+	}
+	if len(unasked) == 0 {
+		return nil
+	}
+	return errs.New(errs.Conflict, "view-reveals", "the * in view %q would show its readers %s, which may identify "+
+		"a patient; nothing was changed", v.Name, strings.Join(unasked, ", ")).
+		WithHint("list the columns that they need in the view's query")
+}
+
 var plainName = regexp.MustCompile(`^[A-Za-z]\w*$`)
 
 // HintName returns a table's name for a statement that a message suggests. It is quoted only if it must be, because a
@@ -79,12 +123,11 @@ func SubjectStatement(t *schema.Table) string {
 	case t.IsAttached():
 		return "ALTER TABLE " + HintName(t) + " SET SUBJECT NONE"
 	}
+	personal := PersonalColumns(t)
+	at := slices.IndexFunc(personal, func(name string) bool { return word.TraceOf(name) == word.NumberTrace })
 	column := "column"
-	for _, name := range PersonalColumns(t) {
-		if word.TraceOf(name) == word.NumberTrace {
-			column = name
-			break
-		}
+	if at >= 0 {
+		column = personal[at]
 	}
 	if !plainName.MatchString(column) {
 		column = quoteName(column)

@@ -31,7 +31,10 @@ func opensPlainly(snap *catalog.Snapshot, t *schema.Table, c schema.Column) bool
 	if c.ID == t.Subject.Column || c.ID == t.Subject.SourceColumn {
 		return true
 	}
-	if !t.FromProtected {
+	if t.IsPersonal(c.ID) {
+		return false
+	}
+	if !t.FromProtected || t.IsProtectedOriginal() {
 		return opensInOriginal(snap, t, c)
 	}
 
@@ -91,13 +94,15 @@ func (e *Edit) completeSelect(g *Grant, to string) error {
 	switch {
 	case g.Right != Select || t == nil || isForKeepers(*g, to):
 		return nil
+	case t.Definer:
+		return checkNoStarOverPersonal(t)
 	case e.policy.AwaitsSubject(t):
 		return ErrAwaitsSubject(t)
 	case len(g.Columns) > 0:
 		return nil
 	}
 
-	if t.Protected || e.policy.StudyOf(t.Database) == nil && !t.IsView() {
+	if t.Protected || e.policy.StudyOf(t.Database) == nil {
 		g.Below = t.NextColumn
 	}
 	if e.policy.StudyOf(t.Database) == nil {
@@ -113,6 +118,11 @@ func (p *Policy) NamedReaders(t *schema.Table) []string {
 		_, manages := p.UnlimitedGrant(name, Manage, t)
 		return manages || !slices.ContainsFunc(p.holdingsOf(name).Grants, reads)
 	})
+}
+
+// OpensToKeeper reports whether a grantee would keep a table that it is granted.
+func OpensToKeeper(grantee string, ownSources bool) bool {
+	return isForKeepers(Grant{OwnSources: ownSources}, grantee)
 }
 
 func isForKeepers(g Grant, grantee string) bool {

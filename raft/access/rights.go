@@ -213,6 +213,7 @@ func (r *Rights) reaches(g HeldGrant, t *schema.Table) bool {
 		return false
 	case g.Table.ID != 0:
 		return true
+	case t.ForStewards && g.Grantee == Steward && g.Right == Select:
 	case (t.Private || g.ownedOnly) && !r.owns(t):
 		return false
 	case g.Right == Select && g.Grantee != Steward && r.policy.isClosed(t) && !r.mayKeep(g, t):

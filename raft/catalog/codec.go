@@ -54,7 +54,7 @@ func Encode(c Command) []byte {
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
 	stored := storedDefinition(c)
-	if stored != nil && stored.Cleared != "" {
+	if stored != nil && (stored.Cleared != "" || stored.ForStewards || stored.Personal != "") {
 		return byte(LevelSeven.CommandVersion())
 	}
 	if stored != nil && (stored.Provenance != schema.Provenance{}) {

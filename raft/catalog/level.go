@@ -118,6 +118,10 @@ func (s *Snapshot) Level() Level {
 	return LevelBase
 }
 
+// ExcludesLastRelease reports whether the level has risen so far that no member can be of the last release. Work that
+// must not raise the level by itself asks it before it stores what that release cannot read.
+func (s *Snapshot) ExcludesLastRelease() bool { return s.Level().Covers(MaxLevel) }
+
 func (s *Snapshot) hasRetypes() bool {
 	isRetype := func(c Change) bool { return c.Kind == RetypeKind }
 	for _, t := range s.Tables() {

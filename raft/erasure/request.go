@@ -47,12 +47,22 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 		return nil, err
 	}
 
-	r := &Request{Labels: hashLabels(tables, policy), UnknownSources: unknownSources(snap, tables, subjects)}
+	unknown, twins := withUnknownSources(snap, tables, subjects), sources.TwinsIn(snap)
+	for _, s := range unknown {
+		if known := twins.Of(strings.TrimSpace(s.Source)); len(known) > 0 && !s.Twins && !s.AsWritten {
+			return nil, errs.New(errs.Conflict, "similar-number", "no delivery has the source that was given, but %q "+
+				"differs from it only in case or blanks; nothing was erased", known[0]).
+				WithHint(`correct the source, or confirm it with --as-written (over HTTP, "as_written": true in the ` +
+					`subject)`)
+		}
+	}
+
+	r := &Request{Labels: hashLabels(tables, policy), UnknownSources: len(unknown)}
 	r.shared = slices.ContainsFunc(tables, func(t *schema.Table) bool { return !t.Subject.PerSource })
 	r.mixed = slices.ContainsFunc(tables, func(t *schema.Table) bool { return t.Subject.PerSource })
 	r.policy, r.hasher = policy, newList(keyOf(snap), nil)
 	r.hasher.probes = true
-	people, err := withReferences(snap, r.spellOut(sources.TwinsIn(snap), subjects))
+	people, err := withReferences(snap, r.spellOut(twins, subjects))
 	if err != nil {
 		return nil, err
 	}
@@ -196,8 +206,8 @@ func (l *List) WithPseudonyms(policy *access.Policy, labels []string, spellings 
 	return newList(l.key, entries)
 }
 
-// unknownSources counts the subjects from whose source no table has ever had a delivery.
-func unknownSources(snap *catalog.Snapshot, tables []*schema.Table, subjects []Subject) (n int) {
+// withUnknownSources lists the subjects from whose source no table has ever had a delivery.
+func withUnknownSources(snap *catalog.Snapshot, tables []*schema.Table, subjects []Subject) (unknown []Subject) {
 	known := map[string]bool{"": true}
 	for _, t := range tables {
 		for source := range snap.Sources(t.ID) {
@@ -206,10 +216,10 @@ func unknownSources(snap *catalog.Snapshot, tables []*schema.Table, subjects []S
 	}
 	for _, s := range subjects {
 		if len(known) > 1 && !known[strings.TrimSpace(s.Source)] {
-			n++
+			unknown = append(unknown, s)
 		}
 	}
-	return n
+	return unknown
 }
 
 func hashLabels(tables []*schema.Table, policy *access.Policy) (labels []string) {

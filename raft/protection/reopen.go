@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -15,6 +16,8 @@ import (
 type Closed struct {
 	Table                        *schema.Table
 	Analysts, Hospitals, Engines bool
+
+	Awaited *schema.Table // the input of a materialized view that awaits its subject, or nil
 }
 
 // ClosedByUpgrade lists the tables that the upgrade has closed, and about which nobody has decided since.
@@ -32,6 +35,7 @@ func ClosedByUpgrade(snap *catalog.Snapshot, policy *access.Policy) (all []Close
 		awaitsSenders := !policy.IsDecidedFor(access.Hospital, access.Load, t)
 		c := Closed{
 			Table:     t,
+			Awaited:   summary.AwaitedInput(snap, t),
 			Analysts:  awaitsReaders && slices.Contains(closing.FromAnalysts, id),
 			Hospitals: awaitsSenders && slices.Contains(closing.FromHospitals, id),
 			Engines:   awaitsReaders && slices.Contains(closing.FromEngines, id) && !settings.IsPublished(snap, t),
@@ -66,15 +70,20 @@ func (c Closed) Remedy() string {
 	if awaits && (c.Analysts || c.Engines) {
 		steps = append(steps, access.SubjectStatement(t))
 	}
+	if c.Awaited != nil {
+		steps = append(steps, access.SubjectStatement(c.Awaited), summary.RefreshStatement(t))
+	}
 	if c.Analysts {
 		steps = append(steps, "GRANT SELECT ON "+name+" TO analyst")
 	}
 	if c.Hospitals {
 		steps = append(steps, "GRANT LOAD ON "+name+" TO hospital")
 	}
-	if c.Engines && (t.Protected || awaits && !t.IsAttached()) {
-		steps = append(steps, "assay table publish --in-clear "+t.Name)
-	} else if c.Engines {
+	switch {
+	case !c.Engines, c.Awaited != nil: // other engines get no copy of a protected table
+	case t.Protected || awaits && !t.IsAttached():
+		steps = append(steps, "assay table publish --in-clear "+t.Name+" (which gives out its identifiers)")
+	default:
 		steps = append(steps, "assay table publish "+t.Name)
 	}
 
@@ -82,5 +91,9 @@ func (c Closed) Remedy() string {
 	if !c.Analysts && !c.Engines {
 		leave = "REVOKE LOAD ON " + name + " FROM hospital"
 	}
-	return fmt.Sprintf("to reopen it, run %s; to leave it closed, run %s", strings.Join(steps, ", then "), leave)
+	remedy := fmt.Sprintf("to reopen it, run %s; to leave it closed, run %s", strings.Join(steps, ", then "), leave)
+	if awaits && !t.HasSubject() && !t.IsAttached() {
+		remedy += "; if it is not about patients, begin with ALTER TABLE " + name + " SET SUBJECT NONE instead"
+	}
+	return remedy
 }

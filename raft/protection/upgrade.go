@@ -12,7 +12,6 @@ import (
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -58,25 +57,48 @@ func factsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) Fac
 		f.IsList = false
 	}
 	namesPatients := func(to Target) bool { return to.Table.ID != t.ID && to.Identifier == to.Table.Subject.Column }
-	awaitsSubject := func(in summary.Input) bool {
-		source, ok := snap.LastDefinition(in.ID)
-		return ok && policy.AwaitsSubject(source)
-	}
-	f.ShowsPatients = slices.ContainsFunc(use.Targets, namesPatients) ||
-		t.Summary && slices.ContainsFunc(summary.AllInputs(snap, t), awaitsSubject)
+	f.ShowsPatients = slices.ContainsFunc(use.Targets, namesPatients) || summary.AwaitedInput(snap, t) != nil
 	return f
 }
 
 // Upgrade makes the rights explicit, and protects every table that has a subject. It changes nothing a second time.
 func Upgrade(ctx context.Context, store *access.Store) error {
 	if store.Policy().HasImplicitRights() {
-		// This comes first, because it notes what the protection takes from analysts.
+		if err := markEarlierTotals(ctx, store.Catalog()); err != nil {
+			return err
+		}
+		// This precedes the protection, because it notes what the protection takes from analysts.
 		if err := store.Update(ctx, endImplicitRights); err != nil {
 			return fmt.Errorf("make the rights of analysts and hospitals explicit: %w", err)
 		}
-		failpoint.Hit("upgrade/rights-explicit")
 	}
 	return protectSubjects(ctx, store)
+}
+
+// markEarlierTotals has reports name the tables of totals that release 0.6 has stored. It did not notice a cell that
+// stems from one patient, such as the note beside a maximum.
+func markEarlierTotals(ctx context.Context, cat access.Catalog) error {
+	for _, t := range cat.Snapshot().Tables() {
+		if !t.HasTotals || t.Unknown || catalog.IsComputed(t) {
+			continue
+		}
+		put := &catalog.PutTable{Table: *t, Expect: t.Version, At: time.Now().UnixMicro()}
+		put.Table.Unknown = true
+		_, err := cat.Propose(ctx, put)
+		if isOvertaken(err) {
+			return markEarlierTotals(ctx, cat)
+		}
+		if err != nil {
+			return fmt.Errorf("mark the totals of table %s: %w", t.Name, err)
+		}
+	}
+	return nil
+}
+
+// isOvertaken reports whether another node, which runs the upgrade too, has changed a table first.
+func isOvertaken(err error) bool {
+	e := errs.As(err)
+	return e != nil && e.Code == errcode.TableChanged
 }
 
 func endImplicitRights(e *access.Edit) error {
@@ -140,7 +162,7 @@ func protectSubjects(ctx context.Context, store *access.Store) error {
 			return err
 		}
 		_, err := store.Catalog().Propose(ctx, put)
-		if e := errs.As(err); e != nil && e.Code == errcode.TableChanged { // every node runs the upgrade
+		if isOvertaken(err) {
 			return protectSubjects(ctx, store)
 		}
 		if err != nil {

@@ -2,9 +2,11 @@ package summary
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -47,4 +49,35 @@ func ReadsProtected(snap *catalog.Snapshot, t *schema.Table) bool {
 		source, ok := snap.LastDefinition(in.ID)
 		return ok && source.HoldsProtected()
 	})
+}
+
+// CheckShareable refuses to grant or to publish a materialized view whose columns cannot be judged yet.
+func CheckShareable(snap *catalog.Snapshot, t *schema.Table) error {
+	if _, hasUsers := access.ClosingOf(snap); !hasUsers || !t.Summary {
+		return nil
+	}
+	if source := AwaitedInput(snap, t); source != nil {
+		return access.ErrAwaitsSubject(source)
+	}
+	if !t.FromProtected && ReadsProtected(snap, t) {
+		return errs.New(errs.Conflict, "subject-undecided", "materialized view %q is from before its tables were "+
+			"protected; nothing was changed", t.Name).WithHint("first run %s", RefreshStatement(t))
+	}
+	return nil
+}
+
+// AwaitedInput returns an input of a materialized view that awaits its subject, or nil.
+func AwaitedInput(snap *catalog.Snapshot, t *schema.Table) *schema.Table {
+	for _, in := range AllInputs(snap, t) {
+		source, ok := snap.LastDefinition(in.ID)
+		if ok && access.AwaitsSubject(source) && !strings.HasPrefix(source.Database, access.StudyPrefix) {
+			return source
+		}
+	}
+	return nil
+}
+
+// RefreshStatement returns the statement that refreshes a materialized view, for a hint.
+func RefreshStatement(t *schema.Table) string {
+	return "REFRESH MATERIALIZED VIEW " + access.HintName(t)
 }

@@ -52,7 +52,8 @@ func SetSubject(t *schema.Table, s Subject, administrator bool) error {
 		e.MySQL = 1142
 		return e
 	}
-	if t.Protected && t.HasSubject() && next.Column != 0 && next.Column != t.Subject.Column {
+	if t.Protected && t.HasSubject() && !t.Carries(t.Subject.Column) && next.Column != 0 &&
+		next.Column != t.Subject.Column {
 		return errs.New(errs.Conflict, "table-protected", "table %q is protected, and its readers would see the "+
 			"present subject in clear", t.Name).WithHint("revoke their grants, and run ALTER TABLE ... UNSET SUBJECT")
 	}

@@ -28,6 +28,7 @@ var Names = []string{
 	"upgrade/traits-kept",
 	"upgrade/traits",
 	"upgrade/studies",
+	"upgrade/rights",
 	"upgrade/inbox-begun",
 	"upgrade/inbox-copied",
 	"upgrade/inboxes",

@@ -24,6 +24,7 @@ func (t *Table) validateJSONTraits() error {
 		check(t.Results, new([]ResultColumns), "columns of results"),
 		check(t.Subject.Hashes, new([]string), "pseudonym labels"),
 		check(t.Cleared, new([]string), "cleared columns"),
+		check(t.Personal, new([]uint32), "personal columns"),
 		check(t.Held.Options, new(AttachOptions), "attach options"),
 	)
 }

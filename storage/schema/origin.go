@@ -35,6 +35,10 @@ type Provenance struct {
 	CarriesSources bool `json:"carries_sources,omitempty"`
 
 	Results string `json:"results,omitempty"` // the ResultColumns that statements have stored
+
+	// Personal lists, as JSON, the IDs of the columns into which a statement has put the values of a closed column,
+	// under a name that does not say so. It needs format level 7.
+	Personal string `json:"personal,omitempty"`
 	// VirtualNames says that a column such as _source_ was selected as _source, and has that name in SQL.
 	VirtualNames bool `json:"virtual_names,omitempty"`
 }
@@ -67,6 +71,22 @@ func (p *Provenance) followRetype(from, to uint32) {
 		}
 	}
 	p.SetResultColumns(all)
+	if p.IsPersonal(from) {
+		p.NotePersonal(to)
+	}
+}
+
+// IsPersonal reports whether a column is among Personal.
+func (p *Provenance) IsPersonal(column uint32) bool { return slices.Contains(p.personal(), column) }
+
+// NotePersonal adds a column to Personal.
+func (p *Provenance) NotePersonal(column uint32) {
+	p.Personal = encodeList(append(p.personal(), column))
+}
+
+func (p *Provenance) personal() (ids []uint32) {
+	decodeTrait(p.Personal, &ids)
+	return ids
 }
 
 // Original is a table from which rows were copied, with the name that it had then. ID is 0 if it was not recorded.

@@ -31,6 +31,8 @@ type Traits struct {
 	// Cleared lists, as JSON and in lower case, the columns that seem to name patients, and of which somebody has said
 	// that they do not. It needs format level 7.
 	Cleared string `json:"cleared,omitempty"`
+	// ForStewards lets stewards read a private copy, since they read all its tables. It needs that level too.
+	ForStewards bool `json:"for_stewards,omitempty"`
 }
 
 // ClearedColumns returns Cleared.

@@ -58,6 +58,7 @@ func PersonalColumns(t *schema.Table, traceOf func(name string) Trace) (names []
 		case ContactTrace:
 			isPersonal = !t.Reference
 		case NoTrace:
+			isPersonal = strings.EqualFold(c.Name, "name") && !t.Reference && hasResults(t)
 		}
 		if isPersonal && !c.IsCarried() && !t.IsCompanion(c) && !slices.Contains(cleared, strings.ToLower(c.Name)) {
 			names = append(names, c.Name)
@@ -65,3 +66,14 @@ func PersonalColumns(t *schema.Table, traceOf func(name string) Trace) (names []
 	}
 	return names
 }
+
+// hasResults reports whether a table has a test and a value. A bare name beside them is then likely the patient's.
+func hasResults(t *schema.Table) bool {
+	has := func(concept Concepts) bool {
+		return slices.ContainsFunc(t.Columns, func(c schema.Column) bool { return Parse(c.Name).HasAny(concept) })
+	}
+	return has(Test) && has(Value|Result)
+}
+
+// IsComment reports whether a column is called like free text, in which people write names.
+func IsComment(c schema.Column) bool { return c.Type.IsText() && Parse(c.Name).HasAny(Comment) }

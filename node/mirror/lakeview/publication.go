@@ -41,6 +41,9 @@ func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, publ
 	if _, hasUsers := access.ClosingOf(snap); hasUsers && access.AwaitsSubject(t) {
 		return access.ErrAwaitsSubject(t)
 	}
+	if err := summary.CheckShareable(snap, t); err != nil {
+		return err
+	}
 	if settings.AwaitsChoice(snap, t.ID) {
 		if err := tables.PutDocument(ctx, cat, settings.Choice(t.ID)); err != nil {
 			return err

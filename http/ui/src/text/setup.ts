@@ -35,7 +35,7 @@ export const setupText = {
   patients: "Patients",
   readers: "Who may read it",
   readersNote:
-    "Stewards and administrators read it. If it was set up from a sample, hospitals read their own rows. An administrator must let anybody else in.",
+    "Stewards and administrators read it. Anybody else needs a grant, which an administrator gives under Users.",
   undecided: (columns: string[]) =>
     `It seems to name patients in ${columns.join(", ")}. Before anybody can be let in, choose the patient's column below, or say that it has none.`,
   closedTables: "Tables that analysts cannot read yet",

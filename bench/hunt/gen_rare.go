@@ -10,11 +10,12 @@ const rareQueries = 10
 
 // newSamples returns a table whose shape is the same for every seed, so that rare queries can rely on it. Its barcodes
 // are consecutive, and its racks and shelves come in runs. Its levels are unique in the even deliveries and few in the
-// odd ones.
+// odd ones. Its requests have another prefix in each of three deliveries.
 func newSamples(r random) Table {
 	t := Table{Name: "samples", Layout: Layout{OrderBy: "id"}, Columns: []Column{
 		{Name: "id", Type: "BIGINT"},
 		{Name: "barcode", Type: "VARCHAR"},
+		{Name: "request", Type: "VARCHAR"},
 		{Name: "tube", Type: "VARCHAR"},
 		{Name: "rack", Type: "BIGINT"},
 		{Name: "shelf", Type: "BIGINT"},
@@ -30,7 +31,8 @@ func newSamples(r random) Table {
 			}
 			tube := fmt.Sprintf("%08x-0000-4000-8000-%012x", r.Uint32(), id)
 			rack, shelf := mix(uint64(id/rackSize))%99_991, mix(uint64(id/333))%9973
-			lines[i] = fmt.Sprintf("%d,S%08d,%s,%d,%d,%d", id, firstBarcode+id, tube, rack, shelf, level)
+			request := fmt.Sprintf("%c%06d", 'A'+delivery%3, i)
+			lines[i] = fmt.Sprintf("%d,S%08d,%s,%s,%d,%d,%d", id, firstBarcode+id, request, tube, rack, shelf, level)
 			id++
 		}
 		t.Deliveries = append(t.Deliveries, lines)
@@ -188,6 +190,25 @@ func addRareAggregates(add addShape) {
 		tuple := fmt.Sprintf("%s, t.id %% %d", q.scattered(), q.between(2, 9))
 		return fmt.Sprintf("SELECT t.id %% %d AS k, %s AS x1, COUNT(*) AS x2 FROM t GROUP BY 1", q.between(1, 40),
 			either("COUNT(DISTINCT "+tuple+")", "COUNT(DISTINCT ("+tuple+"))"))
+	})
+	add("distinct: identifiers as numbers, left early", func(q *rareDraft) string {
+		q.Threads = 1
+		return fmt.Sprintf("SELECT id %% %d AS k, COUNT(DISTINCT request) AS x1 FROM samples GROUP BY 1",
+			q.between(1, 9))
+	})
+	add("distinct: keys of several sources, left early", func(q *rareDraft) string {
+		// The first keys have few prefixes, and the later ones too many.
+		return fmt.Sprintf("SELECT COUNT(DISTINCT CONCAT(CAST(id %% IF(id < 1000, 3, %d) AS CHAR), "+
+			"CONCAT('/', CAST(id %% 777 AS CHAR)))) AS x1 FROM %s", q.between(9000, 20_000), q.series(30_000))
+	})
+	add("distinct: hash buckets, merged with hash buckets", func(q *rareDraft) string {
+		q.onThreeNodes()
+		return fmt.Sprintf("SELECT COUNT(DISTINCT CONCAT(tube, CAST(copy AS CHAR))) AS x1 FROM samples, "+
+			"GENERATE_SERIES(0, %d) s (copy)", q.between(5, 8))
+	})
+	add("percentile: decimals beyond 64 bits, taken", func(q *rareDraft) string {
+		return fmt.Sprintf("SELECT t.id %% %d AS k, QUANTILE_DISC(CAST(CONCAT(CAST(%s AS CHAR), REPEAT('7', 18)) "+
+			"AS DECIMAL(30, 0)), %s) AS x1 FROM t GROUP BY 1", q.magnitude(1, 300), q.scattered(), q.fraction())
 	})
 	add("aggregation spill: percentile in passes, merged with large group by value", func(q *rareDraft) string {
 		q.withMebibytes(2, 3)

@@ -21,10 +21,13 @@ import (
 type wishWalk struct {
 	*patientWalk
 	keyed   bool
-	emptied []string            // the numbers whose last results have moved to another
+	merges  []wholeMove
 	copies  map[string][]string // whose each result was when the table was made
 	reports string              // of all erasures
 }
+
+// wholeMove has taken the last results of one number to another.
+type wholeMove struct{ from, to string }
 
 // TestRightsFollowThePatient draws loads, opt-outs, erasures, changed numbers, copies and pairs.
 func TestRightsFollowThePatient(t *testing.T) {
@@ -134,14 +137,20 @@ func (w *wishWalk) stepOfWishes() {
 	}
 }
 
-// adoptMergedNumbers learns which numbers an opt-out has listed with it. None of them may have kept a result.
+// adoptMergedNumbers learns which numbers an opt-out has listed with it. Each must have lost its last result,
+// or have got the last result of a listed number.
 func (w *wishWalk) adoptMergedNumbers() {
+	var added []string
 	for _, entry := range w.rows("sam", "", "SELECT CONCAT(source, '/', patient) AS who FROM opt_outs") {
 		if who := entry["who"]; !w.optedOut[who] {
 			w.optedOut[who] = true
-			if !slices.Contains(w.emptied, who) {
-				w.t.Errorf("%s is listed, and was never merged", who)
-			}
+			added = append(added, who)
+		}
+	}
+	for _, who := range added {
+		explains := func(m wholeMove) bool { return m.from == who || m.to == who && w.optedOut[m.from] }
+		if !slices.ContainsFunc(w.merges, explains) {
+			w.t.Errorf("%s is listed, and was never merged", who)
 		}
 	}
 }
@@ -178,7 +187,7 @@ func (w *wishWalk) renumber(from, to string) {
 		w.people[id] = to
 	}
 	if isWhole {
-		w.emptied = append(w.emptied, from)
+		w.merges = append(w.merges, wholeMove{from, to})
 	}
 	if isWhole && (w.optedOut[from] || w.optedOut[to]) {
 		w.optedOut[from], w.optedOut[to] = true, true

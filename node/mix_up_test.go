@@ -164,3 +164,20 @@ func TestMergeOutlastsAFileWithTheOldNumber(t *testing.T) {
 		s.expectListedWith("P8", "P1 | P8")
 	})
 }
+
+// R3 passes through P8, whose rows an erasure then takes out of the history.
+func TestOptOutReachesPastAnErasedNumber(t *testing.T) {
+	forEachKey(t, func(s site, _ string) {
+		past := s.asOfNow()
+		s.deliver("labs", "H1", "2025-02", wishColumns+"R6,P8,6\n")
+		s.sql("UPDATE labs SET patient = 'P7' WHERE id = 'R3'", "UPDATE labs SET patient = 'P8' WHERE id = 'R3'",
+			"UPDATE labs SET patient = 'P9' WHERE id = 'R3'")
+		s.erase("P8@H1")
+		s.sql("INSERT INTO opt_outs VALUES ('H1', 'P9')")
+		s.as("ana").expectValues(past+" WHERE value <> 2", "1 4 5") // the past may hide all of P2
+		s.as("ana").expectValues("labs", "1 2 4 5")
+
+		s.erase("P9@H1")
+		s.expectValues(past, "1 2 4 5")
+	})
+}

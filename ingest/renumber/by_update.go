@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -46,6 +47,7 @@ func (f *Finder) eachUpdate(
 	})
 
 	mixUps := f.mixUps()
+	added := map[schema.ID]unpairedRows{} // by file
 	for _, d := range updates {
 		old := f.updatedFrom(d)
 		rec, err := f.recordOrWorkOut(ctx, old, d) // without one, even a skipped statement keeps its period suspect
@@ -56,8 +58,12 @@ func (f *Finder) eachUpdate(
 			continue
 		}
 
+		file := f.Snap.FirstVersion(d).ID
+		if added[file] == nil {
+			added[file] = unpairedRows{}
+		}
 		followed := others(d)
-		if len(followed) == 0 && !f.mayConcern(rec) {
+		if len(followed) == 0 && len(added[file]) == 0 && !f.mayConcern(rec) {
 			continue
 		}
 		groups, known := h.changes[d.ID]
@@ -68,6 +74,11 @@ func (f *Finder) eachUpdate(
 		}
 		if len(followed) == 0 {
 			h.changes[d.ID] = groups
+		}
+		if erasure.Requested(f.Snap) > 0 {
+			if groups, err = added[file].bridge(ctx, f, f.comparisonOf(old, d), followed, groups); err != nil {
+				return err
+			}
 		}
 		visit(old, d, groups)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 	"github.com/assaydb/assay/storage/subject"
 )
 
@@ -208,7 +209,8 @@ func (f *Finder) recordOf(d *catalog.Delivery) *record {
 	for i, name := range []string{recordName(&change), workedOutName(&change, d)} {
 		rec := record{workedOut: i > 0}
 		body, _ := records.Get(name)
-		if json.Unmarshal([]byte(body), &rec) != nil || rec.Subject != subjectOf(f.Table) {
+		err := storedjson.Decode(body, &rec, "the record of an UPDATE")
+		if err != nil || rec.Subject != subjectOf(f.Table) { // the rows say the same, and are compared instead
 			continue
 		}
 		if len(rec.Pairs) == 0 || rec.Secret == f.hash("") {

@@ -164,7 +164,7 @@ func (rw *Rewriter) followListChange(
 		records = slices.Concat(records, lists.Decisions(next, old))
 	}
 	if len(records) > 0 {
-		if _, err := rw.writer.Catalog.Propose(ctx, &catalog.WriteRecords{Put: records}); err != nil {
+		if _, err := rw.cfg.Committer.Propose(ctx, &catalog.WriteRecords{Put: records}); err != nil {
 			return add, err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // The records of catalog.SimilarKind that say what the leader has checked, and which tables it must check again.
@@ -43,7 +44,7 @@ func (rw *Rewriter) NewSimilarCheck() *SimilarCheck { return &SimilarCheck{rw: r
 func (rw *Rewriter) requestCheck(ctx context.Context, table uint32) {
 	name := recheckPrefix + strconv.FormatUint(uint64(table), 10)
 	request := catalog.Record{Kind: catalog.SimilarKind, Name: name, Body: schema.NewID().String()}
-	if _, err := rw.writer.Catalog.Propose(ctx, &catalog.WriteRecords{Put: []catalog.Record{request}}); err != nil {
+	if _, err := rw.cfg.Committer.Propose(ctx, &catalog.WriteRecords{Put: []catalog.Record{request}}); err != nil {
 		rw.writer.Logger.Error("could not ask the leader to check a table for similar numbers", "error", err)
 	}
 }
@@ -81,11 +82,11 @@ func (c *SimilarCheck) Step(ctx context.Context) error {
 	return c.catchUp(ctx, snap, now)
 }
 
-// storedCheck returns an empty state, from which everything is checked, if none is stored for this epoch.
+// storedCheck returns an empty state, from which everything is checked, if no sound one is stored for this epoch.
 func storedCheck(snap *catalog.Snapshot) *checked {
 	var stored checked
 	body, _ := snap.Records(catalog.SimilarKind).Get(checkedRecord)
-	if json.Unmarshal([]byte(body), &stored) != nil || stored.Epoch != snap.Epoch() {
+	if err := storedjson.Decode(body, &stored, "the last check"); err != nil || stored.Epoch != snap.Epoch() {
 		return &checked{Epoch: snap.Epoch()}
 	}
 	return &stored
@@ -118,7 +119,7 @@ func (c *SimilarCheck) catchUp(ctx context.Context, snap *catalog.Snapshot, now 
 		return err
 	}
 	cmd.Put = append(cmd.Put, catalog.Record{Kind: catalog.SimilarKind, Name: checkedRecord, Body: string(body)})
-	if _, err := c.rw.writer.Catalog.Propose(ctx, cmd); err != nil {
+	if _, err := c.rw.cfg.Committer.Propose(ctx, cmd); err != nil {
 		return err
 	}
 	if now.List != c.done.List {

@@ -197,6 +197,8 @@ func TestSummaryFollowsItsOwnersRights(t *testing.T) {
 	stella.expect(readMonthly, "2025-01,2", "behind its tables; it")
 	stella.expect("REFRESH MATERIALIZED VIEW monthly", "1,1", "")
 
+	s.refuses("GRANT SELECT ON monthly TO ana", "subject-undecided")
+	s.sql("ALTER TABLE optout SET SUBJECT NONE")
 	s.sql("GRANT SELECT ON monthly TO ana", "CREATE MASK ON monthly (_period) TO ana USING NULL")
 	ana.expect(readMonthly, "NULL,1 | NULL,2", "")
 

@@ -162,7 +162,8 @@ func (p *sizedPlatform) createAnalyst(ctx context.Context, name string) (token s
 		return "", err
 	}
 	return token, p.send(ctx, p.administrator,
-		statement("GRANT analyst TO "+name), statement("GRANT SELECT ON labs TO "+name))
+		statement("GRANT analyst TO "+name), statement("GRANT SELECT ON labs TO "+name),
+		statement("GRANT SELECT (result_id, sample, born, reported) ON labs TO "+name)) // as the rivals have them
 }
 
 // setUp prepares the platform, and loads the year.

@@ -18,6 +18,7 @@ import (
 // the rows that ana sees, and hold values on which expressions fail or warn.
 func openTwin(t *testing.T, hidden int) *database {
 	db := open(t)
+	const columns = "id, site, code, n, note, day, labs._source AS origin"
 	db.must("CREATE TABLE labs (id INT, site TEXT, code TEXT, n BIGINT, note TEXT, day TEXT) ORDER BY (id)",
 		"CREATE VIEW recent AS SELECT * FROM labs WHERE id > 1000",
 		"CREATE USER ana DEFAULT ROLE analyst", "CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
@@ -26,8 +27,8 @@ func openTwin(t *testing.T, hidden int) *database {
 		"CREATE TABLE sites AS SELECT 'north' AS site", "REVOKE SELECT ON sites FROM analyst",
 		"CREATE USER lis", "GRANT SELECT ON labs TO lis",
 		"CREATE ROW POLICY listed ON labs TO lis USING (site IN TABLE sites AND n * 2 + note >= 0)",
-		"CREATE SQL SECURITY DEFINER VIEW granted AS SELECT labs.*, labs._source AS origin FROM labs JOIN sites USING (site)",
-		"CREATE SQL SECURITY DEFINER VIEW filtered AS SELECT *, _source AS origin FROM labs WHERE site = 'north'",
+		"CREATE SQL SECURITY DEFINER VIEW granted AS SELECT "+columns+" FROM labs JOIN sites USING (site)",
+		"CREATE SQL SECURITY DEFINER VIEW filtered AS SELECT "+columns+" FROM labs WHERE site = 'north'",
 		"CREATE USER guest", "GRANT SELECT ON granted TO guest", "GRANT SELECT ON filtered TO guest")
 
 	r := rand.New(rand.NewPCG(1, uint64(hidden)))

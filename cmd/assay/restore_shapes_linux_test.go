@@ -97,7 +97,8 @@ func TestRestoreTakesListsAndFunctionsOfGrantedQueries(t *testing.T) {
 	t.Parallel()
 	c := newRestorable(t, "out")
 	c.loadPeople("labs")
-	c.do("CREATE REFERENCE TABLE declared (patient TEXT)", "CREATE TABLE plain (patient TEXT, why TEXT)",
+	c.do("CREATE REFERENCE TABLE declared (patient TEXT) SUBJECT NONE",
+		"CREATE TABLE plain (patient TEXT, why TEXT)",
 		"CREATE TABLE joined (id TEXT)", "CREATE REFERENCE TABLE gone (patient TEXT)",
 		"CREATE FUNCTION shown(p VARCHAR) RETURN p", "CREATE FUNCTION ended(p VARCHAR) RETURN p",
 		"CREATE TABLE anti (id TEXT, why TEXT)", "CREATE VIEW inner_view AS SELECT patient FROM labs")
@@ -263,7 +264,7 @@ func TestRestoreKeepsMasksAndErasuresOfRemadeColumns(t *testing.T) {
 	expectListed(t, c.restore(t, c.mirror), "ALTER TABLE erased SET SUBJECT")
 	c.expect("ada", "SELECT * FROM retyped", "patient,id,value P2,,7")
 	c.expect("ada", "SELECT * FROM masked ORDER BY 1", "value,id 5, 7,")
-	c.expect("ada", "SELECT * FROM erased", "access-denied")
+	c.expect("ada", "SELECT * FROM erased", "unknown-table")
 }
 
 func TestUndoingARestoreRepeatsASwap(t *testing.T) {

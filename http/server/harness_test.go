@@ -263,13 +263,12 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 	t.Cleanup(func() { inboxes.Close() })
 	env := operator.Env{
 		Storage: store, Memory: operator.NewGrant(256 << 20), TempDir: t.TempDir(), Parallelism: 2, Logger: log,
-		OptOuts: loader,
 	}
 	engine := planner.New(planner.Config{
 		Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}),
 		Logger: log, Access: access.NewStore(cat), Audit: with.auth.AuditLog,
 		Limits:   planner.Limits{CacheBytes: with.cacheBytes},
-		Coverage: coverage.NewTracker(cat.Snapshot),
+		Coverage: coverage.NewTracker(cat.Snapshot), OptOuts: loader,
 	})
 	if with.studyJobs {
 		driveStudyJobs(t, runner, study.Studies{Access: access.NewStore(cat), Run: engine.Query})

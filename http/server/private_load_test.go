@@ -15,7 +15,7 @@ func TestFirstReceiptSaysWhoReads(t *testing.T) {
 		status        int // for the analyst, who is granted all tables
 	}{
 		{" k,n\na,1\n", "stewards, administrators and, by a grant on all tables, analyst, hospital;", 200},
-		{" " + labHeader + "H1,a,<1\n", "stewards and administrators;", 404},
+		{" " + labHeader + "H1,a,<1\n", "by a grant on all tables, hospital;", 404},
 		{"?source=H1 Haus,PatNr,crp\nH1,a,1\n", "SET SUBJECT (PatNr) PER SOURCE, then GRANT SELECT ON", 404},
 		{"?template=labs " + labHeader + "H1,a,1\n", "its owner and administrators", 404},
 	} {

@@ -287,6 +287,7 @@ func (r *mistakeRig) destroyAndUndo(statement string) {
 	r.sql(statement)
 	r.erase(r.random.IntN(len(r.rows)))
 	r.run("table", "undo", "labs")
+	r.run("table", "publish", "labs", "--in-clear", "--yes") // an undo gives out no identifiers by itself
 	if out := r.run("table", "lifecycle", "labs"); !strings.Contains(out, "on disk: 1 month") {
 		r.fail("the settings are gone: %s", out)
 	}

@@ -143,7 +143,7 @@ func (rw *Rewriter) followListChange(
 	old, errOld := rw.spellings.Of(ctx, rw.writer.Lists(snap))
 	next, errNext := lists.Spellings(ctx)
 	if err := cmp.Or(errOld, errNext); isFile && err != nil || loss.Confirmed(err) {
-		return txn.Addition{}, nil // a file may be what replaces the damaged entries, and is searched for afterwards
+		return txn.Addition{}, nil //nolint:nilerr // a file may replace the damaged entries, and is searched later
 	} else if err != nil {
 		return txn.Addition{}, err
 	}

@@ -75,8 +75,13 @@ func (o opened) isInsider() bool {
 	return takesPart || o.isSteward() || o.Rights.Can(access.Audit) == nil
 }
 
-// deliveredSources lists the hospitals for which a caller delivers.
+// deliveredSources lists the hospitals for which a caller delivers. A clerk speaks for its hospital even if a steward
+// loads its files, and no table is granted to it.
 func deliveredSources(r cohort.Reader) (own []string) {
+	user, ok := r.Rights.Policy().User(r.Rights.Principal().Name)
+	if ok && slices.Contains(r.Rights.Roles(), access.Hospital) {
+		own = slices.Clone(user.Attributes[access.SourceAttribute])
+	}
 	for _, g := range r.Rights.Grants(r.Snap.Tables()) {
 		if g.Right == access.Load {
 			own = append(own, g.Sources...)

@@ -102,6 +102,12 @@ func (d *workday) setUp() {
 		d.awaitAll(name, "GET /v1/me", role)
 	}
 
+	for _, statement := range []string{
+		"ALTER TABLE labs SET SUBJECT NONE", "GRANT SELECT ON labs TO analyst",
+		"GRANT SELECT, LOAD ON labs FOR OWN SOURCE TO hospital",
+	} {
+		d.expect("root", "POST /v1/sql "+statement, 200, "")
+	}
 	d.expect("root", `POST /v1/masks {"table":"labs","column":"patient","method":"null","to":["ben"]}`, 201, "")
 	d.expect("stella", `PUT /v1/tables/labs/mappings/* {"options":{"source_column":"site"}}`, 200, "")
 	d.expect("stella", `PUT /v1/tables/labs/checks {"new_codes":false,"on_breach":"hold"}`, 200, "")

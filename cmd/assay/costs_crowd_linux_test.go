@@ -24,9 +24,9 @@ func TestCrowdIsAuditedAndChargedThroughKills(t *testing.T) {
 		f.healthy()
 	}
 	c := &tenants{t: t, urls: strings.Split(f.urls(), ","), tokens: map[string]string{}}
-	c.addUsers("ada DEFAULT ROLE analyst WITH MAX_SCAN_BYTES_PER_MONTH '1TB'")
+	c.addUsersWithoutGrants("ada DEFAULT ROLE steward WITH MAX_SCAN_BYTES_PER_MONTH '1TB'")
 	f.signInAs(c.tokens["root"])
-	c.sql(createMonthlyLabs)
+	c.sql(strings.TrimSuffix(createMonthlyLabs, " SUBJECT NONE")) // which the old node does not know
 	c.deliver(1, 1, 1000, 0)
 
 	var answered sync.Map // by the ID of the query

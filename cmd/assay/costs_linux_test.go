@@ -99,9 +99,13 @@ func (c *tenants) sql(statements ...string) (last costReply) {
 // addUsers creates root and the others, each from the text that follows CREATE USER. Analysts and hospitals are
 // granted all tables.
 func (c *tenants) addUsers(users ...string) {
+	c.addUsersWithoutGrants(users...)
+	c.sql("GRANT SELECT ON *.* TO analyst", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital")
+}
+
+func (c *tenants) addUsersWithoutGrants(users ...string) {
 	c.change("POST /v1/users", `{"name":"root","roles":["administrator"],"password":"correct horse"}`)
 	c.tokens["root"] = c.change("POST /v1/auth/login", `{"user":"root","password":"correct horse","bearer":true}`).Token
-	c.sql("GRANT SELECT ON *.* TO analyst", "GRANT SELECT, LOAD ON *.* FOR OWN SOURCE TO hospital")
 	for _, text := range users {
 		name := strings.Fields(text)[0]
 		c.sql("CREATE USER " + text)

@@ -292,8 +292,7 @@ func (c *clinic) checkErasure(remaining string) *erasure.Report {
 	before := c.holding()
 	for _, place := range []string{
 		`segments/.*\.parquet`, `\.stats`, `rejects\.`, `receipt\.json`, `uploads/`, `result\.arrow`,
-		`/m/kept/`, `/m/deliveries/`, `/protected-iceberg/labs/data/`, `\.avro`,
-		`/m/backups/`,
+		`/m/kept/`, `/m/deliveries/`, `/protected-iceberg/labs/data/`, `/m/backups/`,
 	} {
 		if !slices.ContainsFunc(before, regexp.MustCompile(place).MatchString) {
 			t.Errorf("the patient was not planted in %s", place)

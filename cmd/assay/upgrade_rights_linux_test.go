@@ -37,7 +37,7 @@ func TestUpgradeClosesWhatLeaks(t *testing.T) {
 			}
 		}
 	}
-	doctor := exec.Command(binary(t), "doctor", "-o", "csv")
+	doctor := exec.Command(binary(t), "doctor")
 	doctor.Env = append(os.Environ(), "ASSAY_URL="+u.url, "ASSAY_TOKEN="+u.tokens["root"])
 	foretold, _ := doctor.CombinedOutput() // it also finds that there is no mirror
 	wantText(string(foretold), "table raw will close to analysts", "table named has a subject, so it will be protected",
@@ -58,19 +58,19 @@ func TestUpgradeClosesWhatLeaks(t *testing.T) {
 			t.Errorf("%s: %s", table, answer)
 		}
 	}
+	answer, _ := u.ask("ada", "SELECT note FROM labs")
+	wantText(answer, "called Mrs") // an existing grant keeps its columns
 	for table, want := range map[string]bool{"raw": true, "named": true, "labs": true, "consent": false, "codes": false} {
 		answer, _ := u.try("h2", "PUT /v1/tables/"+table+"/load?source=H2&period=2025-01", file)
 		if strings.Contains(answer, `"delivery_id"`) != want {
 			t.Errorf("a hospital loads %s: %s", table, answer)
 		}
 	}
-	answer, _ := u.ask("ada", "SELECT note FROM labs")
-	wantText(answer, "called Mrs") // an existing grant keeps its columns
 
 	// The status has the statements that reopen a table, and then falls silent about it.
 	status := u.must("root", "GET /v1/cluster", "")
 	wantText(status, `"state":"healthy"`, "closed table raw to analysts", "closed table named to", "closed table consent to")
-	u.sql("root", regexp.MustCompile(`(ALTER TABLE|GRANT SELECT ON) raw [\w ()]+`).FindAllString(status, -1)...)
+	u.sql("root", regexp.MustCompile(`(ALTER TABLE|GRANT SELECT ON) raw [\w ()]+`).FindAllString(status, 2)...)
 	if answer, _ := u.ask("ada", "SELECT * FROM raw"); plantedSecret.MatchString(answer) || !strings.Contains(answer, "46.25") {
 		t.Errorf("the reopened table: %s", answer)
 	}

@@ -40,7 +40,7 @@ story("somebody with the right, who sees no table, erases a patient", "auditor1"
   await p.control("Erase 2 people").waitFor({ state: "detached" });
   await press(p, "Show what would be erased");
   await p.see("Correct the similar numbers in your list");
-  await p.page.getByLabel(/^The stored numbers are other patients/).check();
+  await p.page.getByLabel(/^The stored numbers are other patients/).press("Space");
   await p.control("Erase 1 person").waitFor();
 
   await p.fill({ "Identifiers, one per line": "ZX81\tNorthside" });

@@ -34,12 +34,17 @@ func rollupFiles(dir string) (names []string) {
 
 // newSmallCountedLabs has two months of two hospitals, of which the second has an opt-out.
 func newSmallCountedLabs(s site) *countedLabs {
+	l := newSmallLabsWithoutOptOut(s)
+	l.optOut("'H1'", 0)
+	return l
+}
+
+func newSmallLabsWithoutOptOut(s site) *countedLabs {
 	l := newCountedLabs(s, 1, labsShape{})
 	for _, source := range []string{"H0", "H1"} {
 		l.send(source, 1, 1200, 0)
 		l.send(source, 2, 1200, 10)
 	}
-	l.optOut("'H1'", 0)
 	return l
 }
 
@@ -354,7 +359,7 @@ func TestRollupsOutliveANode(t *testing.T) {
 	sites := openThreeSitesWith(t, map[string]string{
 		"mirror": "file://" + t.TempDir(), "rollups": "always", "compact": "off",
 	})
-	l := newSmallCountedLabs(sites[0])
+	l := newSmallLabsWithoutOptOut(sites[0]) // a new leader would compare a recent entry with the cold rows
 	l.count()
 	l.putDocument("labs", catalog.LifecycleKind, `{"local_periods":0,"unit":"month"}`)
 	l.eventually("cold rows", func() bool {

@@ -21,6 +21,7 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.tiering.Run(ctx) })
 	n.wg.Go(func() { n.upkeep.Run(ctx) })
 	n.wg.Go(func() { n.rollups.Load().Run(ctx) })
+	n.wg.Go(func() { n.indexer.Run(ctx) })
 	n.wg.Go(func() { n.scheduler.Run(ctx) })
 	n.wg.Go(func() { n.eraser.Run(ctx) })
 	n.wg.Go(func() { n.compareStaleKeys(ctx) })

@@ -25,7 +25,9 @@ func (n *Node) openEraser(ctx context.Context) error {
 		Logger:    n.log.With("part", "erase"),
 		Failures:  &n.failures,
 
-		Local: erase.Local{Engine: n.engine, Upkeep: n.upkeep, Jobs: n.jobs, Uploads: n.uploads, Inboxes: n.inboxes},
+		Local: erase.Local{
+			Engine: n.engine, Upkeep: n.upkeep, Jobs: n.jobs, Uploads: n.uploads, Inboxes: n.inboxes, Indexer: n.indexer,
+		},
 	}
 	if n.mirror != nil {
 		cfg.Mirror, cfg.Objects = n.mirror.Mirror, n.mirror.objects

@@ -31,6 +31,10 @@ const (
 
 // suspect is the store's Unreadable.
 func (n *Node) suspect(ctx context.Context, s *schema.Segment) {
+	if s.IsIndex {
+		n.indexer.ReportLost(s)
+		return
+	}
 	if builder := n.rollups.Load(); s.IsRollup && builder != nil {
 		builder.ReportLost(s)
 	}

@@ -42,3 +42,6 @@ func OpenAdjusted(settings *config.Settings, adjust ...func(*Node)) (*Node, erro
 func ScatterConfig(f func(operator.Env) scatter.Config) func(*Node) {
 	return func(n *Node) { n.scatterConfig = f }
 }
+
+// UpdateIndexes returns once this node's covering indexes are complete.
+func (n *Node) UpdateIndexes(ctx context.Context) error { return n.indexer.Update(ctx) }

@@ -26,6 +26,7 @@ import (
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/node/covering"
 	"github.com/assaydb/assay/node/erase"
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/node/notice"
@@ -105,6 +106,7 @@ type Node struct {
 	policies      access.Cache
 	compactor     *compact.Compactor
 	rollups       atomic.Pointer[rollups.Builder]
+	indexer       *covering.Indexer
 	upkeep        *upkeep.Upkeep
 	clock         *upkeep.Clock
 	scheduler     *schedule.Scheduler
@@ -169,7 +171,7 @@ func (n *Node) open(ctx context.Context) (*Node, error) {
 	}
 	err := n.runSteps(ctx,
 		n.migrate, n.openAudit, n.logRestore, n.openJobs, n.openLoader,
-		n.openTiering, n.openUploads, n.openWorkload, n.openEngine, n.openCompactor, n.openScheduler,
+		n.openTiering, n.openUploads, n.openWorkload, n.openIndexer, n.openEngine, n.openCompactor, n.openScheduler,
 		n.openRollups, n.openInboxes, n.openEraser,
 	)
 	if err != nil {
@@ -400,6 +402,7 @@ func (n *Node) openEngine(context.Context) error {
 		Writer:     n.Writer(),
 		Shares:     true,
 		NoRollups:  n.settings.Rollups == string(rollups.Off),
+		Index:      n.indexer.Of,
 		Peers:      n.peers,
 		Scheduler:  n.workload.scheduler,
 		History:    n.workload.history,

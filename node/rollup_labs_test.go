@@ -174,11 +174,11 @@ func (l *countedLabs) page() (all []planner.Request) {
 	return all
 }
 
-// expectAsFromRows compares an answer and its warnings, or a refusal, with what the rows give.
+// expectAsFromRows compares an answer and its warnings, or a refusal, with what the segments give.
 func (s site) expectAsFromRows(after string, req planner.Request) {
 	s.Helper()
 	got, gotErr := s.try(req)
-	req.Cache, req.Debug.NoRollups = "bypass", true
+	req.Cache, req.Debug.NoRollups, req.Debug.NoIndex = "bypass", true, true
 	want, wantErr := s.try(req)
 	sortLines := func(text string) string {
 		return strings.Join(slices.Sorted(strings.Lines(text)), "")

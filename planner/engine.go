@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/lookup"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/resultcache"
 	"github.com/assaydb/assay/planner/statistics"
 	"github.com/assaydb/assay/planner/temporary"
@@ -50,6 +51,8 @@ type Config struct {
 	Shares bool
 	// NoRollups keeps all plans from reading rollups.
 	NoRollups bool
+	// Index is physical.Options.Index. It may be nil.
+	Index func(_ *catalog.Snapshot, table uint32) *physical.CoveringIndex
 
 	Catalog Catalog
 	Scatter Scatter
@@ -84,6 +87,7 @@ type Config struct {
 type Engine struct {
 	shares     bool
 	rollupsOff bool
+	index      func(*catalog.Snapshot, uint32) *physical.CoveringIndex
 	stopped    func() error
 	catalog    Catalog
 	scatter    Scatter
@@ -143,6 +147,7 @@ func New(c Config) *Engine {
 		scheduler: c.Scheduler, gate: c.Gate, history: c.History,
 		shares:     c.Shares,
 		rollupsOff: c.NoRollups,
+		index:      c.Index,
 		stopped:    c.Stopped,
 		catalog:    c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(), coverage: c.Coverage,

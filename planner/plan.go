@@ -154,6 +154,9 @@ func (s *execution) planPhysical(tree logical.Node) (_ *physical.Plan, err error
 		WholeSources:     s.wholeSources(debug),
 		Rollups:          s.rollupOptions(debug),
 	}
+	if s.rollupUse != noRollups && !debug.NoIndex && !debug.NoRules {
+		opts.Index = s.index
+	}
 	if s.statistics != nil {
 		opts.Column = func(t *schema.Table, column uint32) (physical.ColumnStats, bool) {
 			return s.statistics.ColumnStats(s.ctx, s.snap, t, column)
@@ -216,10 +219,10 @@ func (s *execution) buildInlining(tree logical.Node, opts physical.Options, inli
 		if len(plan.Inline) == 0 || !inlines {
 			plan.ScansTwice = scansTwice
 			plan.Logical = first // what was inlined depends on the data
-			if plan.ReadsRollups() {
-				plan.WithoutRollups = func() (*physical.Plan, error) {
+			if plan.ReadsRollups() || len(plan.Indexed) > 0 {
+				plan.FromSegments = func() (*physical.Plan, error) {
 					rows := opts
-					rows.Rollups, rows.Query, rows.Steps = nil, s.planID(), s.newSteps()
+					rows.Rollups, rows.Index, rows.Query, rows.Steps = nil, nil, s.planID(), s.newSteps()
 					return s.buildPhysical(tree, rows)
 				}
 			}

@@ -129,6 +129,7 @@ type Debug struct {
 	NoCheapTests bool  `disable:"cheap_tests"`       // see expr.Simplify
 	NoLookups    bool  `disable:"lookups"`           // join mapping tables and cohorts
 	NoRollups    bool  `disable:"rollups"`           // read the rows, even where a rollup has their counts
+	NoIndex      bool  `disable:"index_by_test"`     // read the segments, even where the covering index has their rows
 	NoRules      bool  `disable:"rules"`             // apply only the rewrites that execution needs
 }
 

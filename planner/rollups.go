@@ -14,7 +14,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// rollupUse says which of a statement's plans may read rollups. Those of a write do not: its pieces name segments.
+// rollupUse says which of a statement's plans may read rollups and indexes. Those of a write do not: its pieces
+// name segments.
 type rollupUse uint8
 
 const (
@@ -65,8 +66,8 @@ func restrictedRollupLines(plan *physical.Plan) []string {
 	return nil
 }
 
-// fallbackStream is the result of a plan that reads rollups. If one of them is lost before the first row, it starts
-// again from the rows.
+// fallbackStream is the result of a plan that reads rollups or an index. If such a file is lost before the first row,
+// it starts again from the segments.
 type fallbackStream struct {
 	restart func() (operator.Stream, error) // nil after the first call of Next
 
@@ -75,16 +76,16 @@ type fallbackStream struct {
 	isClosed bool
 }
 
-// withRowsAsFallback runs a plan, and the same plan without rollups if that is needed.
+// withRowsAsFallback runs a plan, and the same plan without rollups and indexes if that is needed.
 func withRowsAsFallback(
 	plan *physical.Plan, run func(*physical.Plan) (operator.Stream, error),
 ) (operator.Stream, error) {
 	stream, err := run(plan)
-	if err != nil || plan.WithoutRollups == nil {
+	if err != nil || plan.FromSegments == nil {
 		return stream, err
 	}
 	return &fallbackStream{stream: stream, restart: func() (operator.Stream, error) {
-		rows, err := plan.WithoutRollups()
+		rows, err := plan.FromSegments()
 		if err != nil {
 			return nil, err
 		}

@@ -48,7 +48,7 @@ func (s *Store) coldStore() ColdStore {
 // IsCold implements scan.ColdOpener.
 func (s *Store) IsCold(seg *schema.Segment) bool {
 	cold := s.coldStore()
-	return cold != nil && !seg.IsRollup && cold.IsCold(seg)
+	return cold != nil && !seg.IsRollup && !seg.IsIndex && cold.IsCold(seg)
 }
 
 // isOnlyCold reports whether a local failure means no more than that a segment has gone cold.

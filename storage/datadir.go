@@ -25,6 +25,7 @@ import (
 //	quarantine/<time>-<name>                   a damaged file that has been replaced
 //	cache/<delivery>_<segment>.ranges          the fetched ranges of a cold segment
 //	cache/hidden/<delivery>_<segment>          the rows of a segment that opt-outs hide
+//	cache/index/<segment>.parquet              a file of a covering index, beside its manifest
 type dataDir struct {
 	fs   vfs.FS
 	root string
@@ -45,6 +46,7 @@ const (
 	quarantineDir = "quarantine"
 	cacheDir      = "cache"
 	hiddenRowsDir = "hidden" // in cacheDir, where a release that does not know it deletes it
+	indexDir      = "index"  // likewise
 )
 
 func (d *dataDir) path(parts ...string) string {

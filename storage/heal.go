@@ -182,6 +182,9 @@ func (s *Store) Report(ctx context.Context, seg *schema.Segment, cause error) er
 	if !healable(cause) || seg.Location != "" {
 		return cause // only its owner can repair an attached file
 	}
+	if seg.IsIndex {
+		return s.loseIndexFile(ctx, seg, cause)
+	}
 	if seg.IsRollup {
 		if errs.As(cause) != nil && errs.As(cause).Code == CodeRollupLost {
 			return cause // it has just been looked for

@@ -32,9 +32,10 @@ const (
 	minRowsToSaveHidden = 1024
 )
 
-// savesHiddenRows excludes attached files, whose contents may change under the same ID.
+// savesHiddenRows excludes attached files, whose contents may change under the same ID, and the files of an index,
+// which each opt-out concerns.
 func savesHiddenRows(seg *schema.Segment) bool {
-	return seg.Location == "" && seg.Rows >= minRowsToSaveHidden
+	return seg.Location == "" && !seg.IsIndex && seg.Rows >= minRowsToSaveHidden
 }
 
 func (d *dataDir) hiddenRowsPath(delivery, id schema.ID) string {

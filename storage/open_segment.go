@@ -26,6 +26,9 @@ func (s *Store) openSegment(ctx context.Context, seg *schema.Segment, inPlace bo
 	if seg.Location != "" {
 		return s.openAttached(ctx, seg)
 	}
+	if seg.IsIndex {
+		return s.openIndexFile(ctx, seg)
+	}
 	if seg.IsRollup {
 		f, err := s.openRollup(ctx, seg)
 		if err != nil {

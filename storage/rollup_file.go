@@ -7,7 +7,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// CodeRollupLost is the code of a failure to read a rollup. The rows that it stands for can be read instead.
+// CodeRollupLost is the code of a failure to read a rollup or a file of a covering index. The segments that it stands
+// for can be read instead.
 const CodeRollupLost = "rollup-lost"
 
 // healRollup fetches a rollup's file, of which no part is ever read by ranges.

@@ -61,8 +61,8 @@ type Config struct {
 	PageCacheBytes  int64        // size of the page cache in bytes; negative disables it
 	Scan            scan.Options // for tests only
 
-	// Unreadable, if set, hears of a segment or rollup that no source could supply intact. The read of a segment
-	// is tried once more when it returns.
+	// Unreadable, if set, hears of a segment, rollup or file of an index that no source could supply intact. The read
+	// of a segment is tried once more when it returns.
 	Unreadable func(context.Context, *schema.Segment)
 }
 
@@ -125,7 +125,8 @@ func Open(cfg Config) (*Store, error) {
 		peerLink:   prefetch.NewLink(prefetch.InitialRequests), // peers limit their connections
 	}
 	var err error
-	if s.ranges, err = rangecache.Open(s.dir.path(cacheDir), cfg.RangeCacheBytes, hiddenRowsDir); err == nil {
+	s.ranges, err = rangecache.Open(s.dir.path(cacheDir), cfg.RangeCacheBytes, hiddenRowsDir, indexDir)
+	if err == nil {
 		err = s.recover()
 	}
 	if err != nil {
@@ -185,6 +186,9 @@ func (s *Store) SetFetcher(f Fetcher) {
 
 // SegmentPath returns the path of a segment's file in this store.
 func (s *Store) SegmentPath(seg *schema.Segment) string {
+	if seg.IsIndex {
+		return filepath.Join(s.IndexDir(), SegmentFile(seg.ID))
+	}
 	c := SegmentReplica(seg)
 	return filepath.Join(s.dir.deliveryDir(seg.Table, seg.Delivery), c.Name())
 }

@@ -13,7 +13,8 @@ import (
 // workFolders start the goroutines of queries, loads and jobs.
 var workFolders = []string{
 	"planner", "ingest", "storage", "raft/pieces", "node/remote", "node/schedule", "node/erase", "node/tiering",
-	"node/compact", "node/rollups", "node/backup", "http/server/background", "http/server/relay", "http/mysql",
+	"node/compact", "node/covering", "node/rollups", "node/backup", "http/server/background", "http/server/relay",
+	"http/mysql",
 }
 
 // bareGoroutines names the functions whose goroutines need not recover, as "folder function", and says why.

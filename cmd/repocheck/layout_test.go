@@ -84,8 +84,8 @@ var innerFloors = map[string][]string{
 	},
 	"node": {
 		"checklist comparison dictionary mirror/lakeview notice vitals",
-		"backup bootstrap certs compact config liveness mirror mirror/ddl rejoin remote repair rollups schedule share " +
-			"tiering upkeep",
+		"backup bootstrap certs compact config covering liveness mirror mirror/ddl rejoin remote repair rollups " +
+			"schedule share tiering upkeep",
 		"admin erase gossip graft peer remote/remotetest study",
 		"awaiting",
 		". peer/peertest",

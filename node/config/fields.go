@@ -206,7 +206,7 @@ func nodeFields() []field {
 			"memory compaction may use for sorting before spilling to disk",
 			func(s *Settings) *int64 { return &s.CompactMemory }),
 		choice("rollups", "on", []string{"on", "off", "always"},
-			"keep the counts of values for dashboards; off removes them, and always is for tests with small tables",
+			"keep the counts of values and the index by test; off removes both, and always counts even small tables",
 			func(s *Settings) *string { return &s.Rollups }),
 		duration("backup-every", "24h",
 			"interval between catalog backups, which are stored with the mirror",

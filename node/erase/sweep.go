@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/node/covering"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
@@ -27,6 +28,7 @@ type Local struct {
 	Jobs    *job.Registry
 	Uploads *upload.Store
 	Inboxes *inbox.Inboxes
+	Indexer *covering.Indexer
 }
 
 // sweptKind is the kind of the records, one for each node, that hold a swept.
@@ -184,6 +186,10 @@ func (e *Eraser) forgetCopies(snap *catalog.Snapshot, first, last int) error {
 	e.mu.Unlock()
 	for _, forget := range registered {
 		forget()
+	}
+
+	if err := e.cfg.Local.Indexer.ForgetErased(); err != nil {
+		return err
 	}
 
 	list, err := erasure.ListOf(snap, first, last)

@@ -70,6 +70,9 @@ func (v *View) addToGroup(by rule, node string, place int) {
 // Holders appends the indexes of the nodes that have a segment: this node, the assigned holders (best first), then
 // nodes with a surplus replica. Finding none is not an error, since any node can fetch it.
 func (v *View) Holders(seg *schema.Segment, to []int) []int {
+	if seg.IsIndex && v.self >= 0 {
+		return append(to, v.self)
+	}
 	key, placed := seg.ID, seg.ID
 	if seg.IsRollup {
 		c := storage.SegmentReplica(seg)

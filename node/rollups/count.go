@@ -36,7 +36,7 @@ func (s *survey) count(ctx context.Context, g *group) (*catalog.Rollup, error) {
 	r := &catalog.Rollup{Cover: g.cover, Columns: s.layout.Columns, Words: s.layout.Words}
 	r.NextColumn, change.Rollup = s.table.NextColumn, r
 	counter, limit := rollup.NewCounter(s.table, s.layout), min(g.rows()/minSaving, maxCombinations)
-	if s.cfg.Mode == Always || g.rows() < minRows {
+	if s.cfg.Mode == Always || g.rows() < rollup.MinRows {
 		limit = maxCombinations
 	}
 	err = s.read(ctx, s.layout, g.segments, nil, func(b *batch.Batch) error {

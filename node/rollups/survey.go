@@ -16,9 +16,6 @@ import (
 )
 
 const (
-	// minRows is the size of a delivery from which its hospital is counted. Smaller ones repeat few values. A large
-	// hospital's corrections are counted too, or else each cold one would cost every card a request to the store.
-	minRows = 50_000
 	// A rollup must have at most one row for every minSaving rows. That keeps both files below a tenth of the segments.
 	minSaving = 4
 	// These bound the memory of a count to about 250 MB.
@@ -83,7 +80,7 @@ func (s *survey) segments(sources []string, visit func(*catalog.GroupStats) bool
 // small hospitals may share a large group, so a mixed group counts only if it has a rollup.
 func (s *survey) hasLarge(sources []string) (found bool) {
 	visit := func(g *catalog.GroupStats) (descend bool) {
-		if !found && g.Segments > 0 && g.Rows >= minRows {
+		if !found && g.Segments > 0 && g.Rows >= rollup.MinRows {
 			r, isCounted := s.snap.Rollup(s.table.ID, g.Owner(), schema.PartitionTag(g.Partition))
 			found = isCounted && !r.IsDeclined() || !isCounted && !g.Mixed
 		}
@@ -96,7 +93,7 @@ func (s *survey) hasLarge(sources []string) (found bool) {
 
 // isLarge reports whether a part is of a large hospital.
 func (s *survey) isLarge(p schema.Part) bool {
-	if p.Rows >= minRows {
+	if p.Rows >= rollup.MinRows {
 		return true
 	}
 	large, known := s.largeBy[p.Source]
@@ -130,7 +127,7 @@ func (s *survey) groups(sources []string, wanted func(entry schema.ID) bool) (fo
 		if g.Segments == 0 {
 			return true
 		}
-		if g.Rows < minRows && !wantsSmall || !wanted(g.Owner()) {
+		if g.Rows < rollup.MinRows && !wantsSmall || !wanted(g.Owner()) {
 			return false
 		}
 		if !g.Mixed {

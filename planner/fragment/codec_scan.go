@@ -106,6 +106,9 @@ func (c *codec) wireSegments(p *[]schema.Segment) {
 }
 
 func (c *codec) wireSegment(s *schema.Segment, dict *deliveryDict) {
+	if s.IsIndex {
+		c.w.Failf("a file of this node's index cannot be read by another")
+	}
 	c.w.Raw(s.ID[:])
 	wire.Uvarint(c.w, &s.Table)
 	wire.List(c.w, &s.Parts, 3, math.MaxInt32, func(p *schema.Part) { c.wirePart(p, dict) })

@@ -25,6 +25,8 @@ type builder struct {
 	// rollupScans has the scans that read rollups. A copy of one is not among them, and reads rows that weigh 1.
 	rollupScans map[*logical.Scan]*rollupScan
 
+	index *CoveringIndex // set in a builder for one scan; see withIndex
+
 	// planInput plans a child node. The per-operator planners recurse through it.
 	planInput func(logical.Node) (subplan, error)
 }

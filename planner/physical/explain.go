@@ -43,6 +43,9 @@ func (p *Plan) Explain() []string {
 	for _, note := range p.Rollups {
 		out = append(out, note.String())
 	}
+	for _, table := range p.Indexed {
+		out = append(out, "index by test of "+table+": read in place of the small deliveries")
+	}
 	return out
 }
 
@@ -136,7 +139,7 @@ func (p *Plan) coldSegments(n *fragment.Scan) (cold int) {
 		return 0
 	}
 	count := func(seg *schema.Segment) bool {
-		if !seg.IsRollup && p.isCold(seg.Delivery, seg.ID) {
+		if !seg.IsRollup && !seg.IsIndex && p.isCold(seg.Delivery, seg.ID) {
 			cold++
 		}
 		return true

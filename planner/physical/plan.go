@@ -65,6 +65,8 @@ type Options struct {
 
 	// Rollups is nil if the plan must read none.
 	Rollups *Rollups
+	// Index returns a table's covering index on this node, or nil. It is nil if the plan must read none.
+	Index func(_ *catalog.Snapshot, table uint32) *CoveringIndex
 
 	// Column returns a column's statistics. It may be nil.
 	Column func(t *schema.Table, column uint32) (ColumnStats, bool)
@@ -102,8 +104,10 @@ type Plan struct {
 	Broadcasts map[int]BuildSide
 
 	Rollups []RollupNote
-	// WithoutRollups, which the caller of Build may set, returns a plan for the same result from the rows.
-	WithoutRollups func() (*Plan, error)
+	// Indexed names the tables whose covering index a scan reads.
+	Indexed []string
+	// FromSegments, which the caller of Build may set, returns a plan for the same result without rollups and indexes.
+	FromSegments func() (*Plan, error)
 }
 
 type scanCost struct{ bytes, segments, total int64 }

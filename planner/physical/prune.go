@@ -46,19 +46,24 @@ func (b *builder) candidates(n *logical.Scan) iter.Seq[candidate] { return b.can
 
 func anyGroup(*catalog.GroupStats) bool { return true }
 
-// candidatesIn is candidates for the partitions and groups that wanted accepts.
+// candidatesIn is candidates for the partitions and groups that wanted accepts, and for the files of an index.
 func (b *builder) candidatesIn(n *logical.Scan, wanted func(*catalog.GroupStats) bool) iter.Seq[candidate] {
 	return func(yield func(candidate) bool) {
 		cond := scanPredicate(n)
 		mayMatch, prune := b.coarseFilter(n, cond), b.pruner(n, cond)
-		for seg := range b.segmentsWhere(n, func(g *catalog.GroupStats) bool { return wanted(g) && mayMatch(g) }) {
+		offer := func(seg *schema.Segment) (more bool) {
 			if seg.LiveRows() == 0 {
-				continue
+				return true
 			}
-			if verdict := prune(seg); verdict != expr.None && !yield(candidate{seg, verdict == expr.All}) {
+			verdict := prune(seg)
+			return verdict == expr.None || yield(candidate{seg, verdict == expr.All})
+		}
+		for _, f := range b.indexFiles() {
+			if !offer(f.Segment) {
 				return
 			}
 		}
+		b.segmentsWhere(n, func(g *catalog.GroupStats) bool { return wanted(g) && mayMatch(g) })(offer)
 	}
 }
 

@@ -46,7 +46,7 @@ func (b *builder) reusableScan(agg *fragment.Aggregate, p subplan) *fragment.Sca
 		return nil
 	}
 	scan := fragment.ReusableScan(agg.Input, b.stages)
-	if scan == nil || b.snap.Totals(scan.Table.ID).Rows < minReusedRows ||
+	if scan == nil || b.snap.Totals(scan.Table.ID).Rows < minReusedRows || seeksInIndex(scan) ||
 		!b.hasFewValues(agg.Input, agg.Keys, maxReusedGroups) {
 		return nil
 	}

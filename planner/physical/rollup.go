@@ -329,7 +329,7 @@ func (w *weighing) weighScan(n *logical.Scan, needsCells []bool) logical.Node {
 		}
 	}
 
-	files := w.b.forScan(n).findRollups(&weighted, needsCells)
+	files := w.b.forScan(n).withIndex(n).findRollups(&weighted, needsCells)
 	if files == nil {
 		return nil
 	}

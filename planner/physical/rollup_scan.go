@@ -61,6 +61,7 @@ const (
 	missColumns
 	missWishes
 	missRules
+	missIndexed
 	numMisses
 )
 
@@ -68,7 +69,7 @@ func (m miss) String() string {
 	return [...]string{
 		"too small or not yet counted", "cold and not counted (see assay table rollup)",
 		"changed since they were counted", "counted by other columns", "waiting for the latest opt-outs",
-		"hospitals for which the reader has different rules",
+		"hospitals for which the reader has different rules", "in the index by test",
 	}[m]
 }
 
@@ -98,6 +99,9 @@ func (b *builder) findRollups(n *logical.Scan, needsCells []bool) *rollupScan {
 	}
 
 	s.walk()
+	for _, f := range b.indexFiles() {
+		s.addRows(missIndexed, 1, f.LiveRows())
+	}
 	if len(s.covered) == 0 {
 		b.plan.noteRollup(n.Table, false, s.describeMisses())
 		return nil

@@ -11,9 +11,13 @@ func (b *builder) planScan(n *logical.Scan, rows int64) subplan {
 	b = b.forScan(n)
 	if found := b.rollupScans[n]; found != nil {
 		own := *found
-		own.b = b
+		own.b = new(*b)
+		own.b.index = found.b.index // the rollups were chosen among what that one lacks
+		own.b.noteIndex(n)
 		return own.plan()
 	}
+	b = b.withIndex(n)
+	b.noteIndex(n)
 	if p := b.planLazyScan(n, rows); p != nil {
 		return *p
 	}

@@ -25,6 +25,12 @@ const maxFooterLookups = 256
 // The catalog has exact column sizes for whole deliveries, and the statistics files have them per segment. The
 // segments to which neither applies are left to their entry's cost.
 func (b *builder) estimateBytes(columns []uint32, list []candidate) (total int64) {
+	if b.index != nil {
+		total = b.indexBytes(columns, func(file *schema.Segment) bool {
+			return slices.ContainsFunc(list, func(c candidate) bool { return c.Segment == file })
+		})
+		list = slices.DeleteFunc(slices.Clone(list), func(c candidate) bool { return c.IsIndex })
+	}
 	costs := entryCosts{b: b, columns: columns, byEntry: make(map[schema.ID]*entryCost, len(list))}
 	for _, seg := range list {
 		costs.of(seg.Delivery).wanted += seg.Rows
@@ -60,7 +66,7 @@ func (b *builder) boundBytesIn(n *logical.Scan, columns []uint32, wanted func(*c
 		return matches && g.Segments == 0
 	}
 	b.segmentsWhere(n, visit)(nil) // no group is accepted, so nothing is yielded
-	return costs.total()
+	return costs.total() + b.indexBytes(columns, func(*schema.Segment) bool { return true })
 }
 
 // storedColumns returns what a scan reads from a segment. In a merged one it reads each row's delivery: once to skip

@@ -35,8 +35,11 @@ func (b *builder) planLazyScan(n *logical.Scan, rows int64) *subplan {
 		return &subplan{node: valuesNode(&logical.Values{Columns: n.Fields()})}
 	}
 
+	for _, f := range b.indexFiles() { // they also have rows of the partitions that were ruled out
+		found = append(found, candidate{Segment: f.Segment})
+	}
 	s := b.residualScan(n, found)
-	s.Source = &segmentSource{b: b, n: n, count: segments}
+	s.Source = &segmentSource{b: b, n: n, count: segments + int64(len(b.indexFiles()))}
 	cost := scanCost{sumBytes(summaries, s.Columns), segments, total}
 	if b.opts.ExactBytes {
 		cost.bytes = b.boundBytesIn(n, s.Columns, anyGroup)

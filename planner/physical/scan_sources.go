@@ -46,20 +46,27 @@ func fewSources(n *logical.Scan, snap Snapshot, zone *time.Location) (sources []
 	return sources, len(sources) <= limit
 }
 
-// segmentsWhere is Snapshot.SegmentsWhere, without a look at the deliveries of sources that a scan does not read.
+// segmentsWhere is Snapshot.SegmentsWhere, without a look at the deliveries of sources that a scan does not read, or
+// that it reads from an index.
 func (b *builder) segmentsWhere(n *logical.Scan, keep func(*catalog.GroupStats) bool) iter.Seq[*schema.Segment] {
+	if b.index != nil {
+		return b.index.OtherSegments(b.snap.(*catalog.Snapshot), n.Table.ID, keep)
+	}
 	if sources, few := fewSources(n, b.snap, b.zone); few && !b.opts.NoPrune {
 		return b.snap.SegmentsOfSources(n.Table.ID, sources, keep)
 	}
 	return b.snap.SegmentsWhere(n.Table.ID, keep)
 }
 
-// hasFewSegments reports whether a scan is confined to sources whose segments are quickly listed. A partition's summary
-// would then cost more, since it covers all sources and is computed again after each load.
+// hasFewSegments reports whether a scan is confined to sources whose segments are quickly listed, or an index leaves it
+// few. A partition's summary would then cost more, since it covers all sources and is computed again after each load.
 func (b *builder) hasFewSegments(n *logical.Scan) bool {
-	sources, few := fewSources(n, b.snap, b.zone)
-	if !few || b.opts.NoPrune {
+	if b.index != nil && !b.index.listsOthers() {
 		return false
+	} else if b.index == nil {
+		if _, few := fewSources(n, b.snap, b.zone); !few || b.opts.NoPrune {
+			return false
+		}
 	}
 
 	left := indexedSegmentsFactor * b.opts.lazySegments()
@@ -67,7 +74,7 @@ func (b *builder) hasFewSegments(n *logical.Scan) bool {
 		left -= int64(c.Segments)
 		return c.Segments == 0 && left >= 0
 	}
-	b.snap.SegmentsOfSources(n.Table.ID, sources, count)(nil) // no group is accepted, so nothing is yielded
+	b.segmentsWhere(n, count)(nil) // no group is accepted, so nothing is yielded
 	return left >= 0
 }
 

@@ -20,6 +20,9 @@ func (r *stageRun) place(t *task) (parts []*task, readsRemotely bool) {
 	}
 
 	segments := t.segments()
+	if t.retries.tried[0] && slices.ContainsFunc(segments, func(seg taskSegment) bool { return seg.IsIndex }) {
+		return nil, false // only the coordinator has the files of its index
+	}
 	groupOf := r.segmentGrouping(t)
 	groups := map[any][]*schema.Segment{}
 	var totalBytes int64

@@ -17,10 +17,14 @@ type groupPosition struct {
 	entry entryKey
 }
 
-// groupsOfSources lists, by partition and age, the groups that may have rows of some sources: those of their own
-// deliveries, and those of the compactions that have merged them. It leaves out shelves.
-func (s *Snapshot) groupsOfSources(table uint32, sources []string) (groups []groupPosition) {
-	owners := keysNamed(&s.state.bySource, table, sources)
+// groupsOfSources is groupsOfDeliveries for all deliveries of some sources.
+func (s *Snapshot) groupsOfSources(table uint32, sources []string) []groupPosition {
+	return s.groupsOfDeliveries(keysNamed(&s.state.bySource, table, sources))
+}
+
+// groupsOfDeliveries lists, by partition and age, the groups that may have rows of some deliveries: their own, and those
+// of the entries that have merged or lent those rows. It leaves out shelves.
+func (s *Snapshot) groupsOfDeliveries(owners []entryKey) (groups []groupPosition) {
 	for _, k := range owners {
 		owners = append(owners, s.state.hostsOf(k)...)
 	}
@@ -49,6 +53,27 @@ func (s *Snapshot) groupsOfSources(table uint32, sources []string) (groups []gro
 func (s *Snapshot) SegmentsOfSources(
 	table uint32, sources []string, filter func(*GroupStats) bool,
 ) iter.Seq[*schema.Segment] {
+	return s.segmentsIn(table, func() []groupPosition { return s.groupsOfSources(table, sources) }, filter)
+}
+
+// SegmentsOfDeliveries is SegmentsOfSources for the rows of some deliveries.
+func (s *Snapshot) SegmentsOfDeliveries(
+	table uint32, deliveries iter.Seq[schema.ID], filter func(*GroupStats) bool,
+) iter.Seq[*schema.Segment] {
+	return s.segmentsIn(table, func() []groupPosition {
+		var keys []entryKey
+		for id := range deliveries {
+			if k, ok := btree.Get(&s.state.ids, idKey(id)); ok && k.table == table {
+				keys = append(keys, k)
+			}
+		}
+		return s.groupsOfDeliveries(keys)
+	}, filter)
+}
+
+func (s *Snapshot) segmentsIn(
+	table uint32, list func() []groupPosition, filter func(*GroupStats) bool,
+) iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		if _, ok := s.TableByID(table); !ok {
 			return
@@ -58,7 +83,7 @@ func (s *Snapshot) SegmentsOfSources(
 
 		var p partition
 		wanted := false
-		groups := s.groupsOfSources(table, sources)
+		groups := list()
 		for i, g := range groups {
 			if i == 0 || g.Partition != groups[i-1].Partition {
 				k := partitionKey{table, g.Partition}

@@ -43,6 +43,9 @@ func Write(path, kind string, version int, body []byte) error {
 	return err
 }
 
+// Remove deletes the record at path, if it exists, and what a crash has left of writing it. It does not sync.
+func Remove(path string) error { return errors.Join(os.RemoveAll(path), os.RemoveAll(path+tempSuffix)) }
+
 func header(kind string, version int, body []byte) string {
 	what := fmt.Sprintf("assay %s %d", kind, version)
 	return fmt.Sprintf("%s %016x\n", what, xxh3.HashSeed(body, xxh3.HashString(what)))

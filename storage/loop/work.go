@@ -38,6 +38,7 @@ const (
 	Replicas     Work = "replicas"
 	Retention    Work = "retention"
 	Rollups      Work = "rollups"
+	Indexes      Work = "indexes"
 	Scheduler    Work = "scheduler"
 	Schedules    Work = "schedules"
 	Tiering      Work = "tiering"
@@ -172,6 +173,11 @@ var descriptions = map[Work]description{
 		task:       "apply the tables' retention",
 		advice:     "check the quorum, the audit log and the tables' lifecycles",
 		leaderOnly: true,
+	},
+	Indexes: {
+		task:         "update the index by test, so some queries read each hospital's segments instead",
+		advice:       "check the free space, and look for damage with assay verify",
+		confidential: true,
 	},
 	Rollups: {
 		task:         "build a rollup, so some queries read the rows instead",

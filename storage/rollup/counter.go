@@ -8,6 +8,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// MinRows is the size of a delivery from which its hospital is counted. Smaller ones repeat few values. A large
+// hospital's corrections are counted too, or else each cold one would cost every card a request to the store.
+const MinRows = 50_000
+
 // word stands in for every word in a column of Layout.Words.
 const word = "word"
 

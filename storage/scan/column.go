@@ -53,6 +53,9 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 		}
 		c.storedType = c.typ
 		c.chunk.Reset(&u.view.File, u.group, column)
+	case f.seg.IsIndex && labelFields[c.id] != 0:
+		c.storedType = c.typ
+		c.chunk.Reset(&u.view.File, u.group, f.Column(labelFields[c.id]))
 	case isVirtual(c.id):
 		if c.id == schema.VirtualSegmentID || len(f.seg.Parts) == 1 {
 			text, _ := f.seg.VirtualValue(&f.seg.Parts[0], c.id)
@@ -73,6 +76,12 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 	c.stored = true
 }
 
+// labelFields has the stored columns from which an index supplies virtual ones. Deriving them would cost each row group
+// a lookup for each of thousands of deliveries. Unlike those of a segment, the labels of an index are never outdated.
+var labelFields = map[uint32]uint32{
+	schema.VirtualSourceID: segment.SourceFieldID, schema.VirtualPeriodID: segment.PeriodFieldID,
+}
+
 // unitWeight is the weight of an ordinary row.
 var unitWeight = batch.NewConst(schema.IntValue(schema.TypeInt64, 1), 1)
 
@@ -81,7 +90,7 @@ func isVirtual(id uint32) bool {
 }
 
 func (c *columnSource) readsNumbers() bool {
-	return c.allowNumbered && c.parts == nil && c.storedType == c.typ
+	return c.allowNumbered && !isVirtual(c.id) && c.storedType == c.typ
 }
 
 // holds reports whether decodePage can do without the file.
@@ -132,7 +141,7 @@ func (c *columnSource) decodePage(page int) error {
 
 // selected returns the listed rows of a window if that spares decoding the page, and otherwise nil.
 func (c *columnSource) selected(buf *batch.Vector, page, lo int, rows []int32) (*batch.Vector, error) {
-	if c.page == page || !c.stored || c.parts != nil || c.storedType != c.typ {
+	if c.page == page || !c.stored || isVirtual(c.id) || c.storedType != c.typ {
 		return nil, nil
 	}
 	return c.chunk.Selected(buf, page, lo, rows, c.allowNumbered)

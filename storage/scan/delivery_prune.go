@@ -54,9 +54,9 @@ func (t *labelTest) mayPass(label string) bool {
 	return may
 }
 
-// wantedIn returns nil unless the predicate rules some deliveries out.
+// wantedIn returns nil unless the predicate rules some deliveries out. In an index, every page has rows of nearly all.
 func (s *tableScan) wantedIn(seg *schema.Segment) *wantedDeliveries {
-	if len(seg.Parts) < 2 || s.opt.NoPruning {
+	if len(seg.Parts) < 2 || seg.IsIndex || s.opt.NoPruning {
 		return nil
 	}
 	source, period := s.newLabelTest(schema.VirtualSourceID), s.newLabelTest(schema.VirtualPeriodID)

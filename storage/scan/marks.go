@@ -89,9 +89,12 @@ func (s *tableScan) newMarkedStep(e expr.Expr) *markedStep {
 	return m
 }
 
-// meaningIn adds the sources of a segment, which come from the catalog and not from its file.
+// meaningIn adds the sources of a segment, which come from the catalog and not from its file. An index stores its own.
 func (m *markedStep) meaningIn(f *segmentFile) []byte {
 	text := slices.Clone(m.meaning)
+	if f.seg.IsIndex {
+		return text
+	}
 	for i := range f.seg.Parts {
 		text = append(append(text, f.seg.Parts[i].Source...), 0)
 	}

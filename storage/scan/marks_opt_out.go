@@ -80,8 +80,8 @@ func (o *OptOuts) AppendState(dst []byte, seg *schema.Segment) []byte {
 
 // partsOf returns the parts with whose sources the set is asked.
 func (o *OptOuts) partsOf(seg *schema.Segment) []schema.Part {
-	if !o.bySource || len(seg.Parts) == 0 {
-		return []schema.Part{{}} // an unknown source depends on the whole set
+	if !o.bySource || len(seg.Parts) == 0 || seg.IsIndex {
+		return []schema.Part{{}} // an unknown source depends on the whole set, and so do the many of an index
 	}
 	return seg.Parts
 }

@@ -19,6 +19,7 @@ type Segment struct {
 
 	Revision uint32 // in the name of its statistics file; see Revised
 	IsRollup bool   // it is no entry of the catalog, but the counts of some; see rollup.go
+	IsIndex  bool   // it is no entry of the catalog, but a file of this node's covering index
 
 	Summary *PartSummary // optional; see Summarize
 }

@@ -135,9 +135,9 @@ func (tr *tracked) setLive(slot catalog.Slot, live bool) {
 }
 
 func heldSlots(snap *catalog.Snapshot, table uint32) (names []slotName) {
-	for _, h := range snap.HeldOf(table) {
-		if h.Delivery.Named && !h.Rejected {
-			names = append(names, slotName{h.Delivery.Source, h.Delivery.Period})
+	for slot := range snap.WaitingSlots(table) {
+		if slot.Named {
+			names = append(names, slotName{slot.Source, slot.Period})
 		}
 	}
 	return names

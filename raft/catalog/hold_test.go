@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -164,4 +165,27 @@ func TestHeldAndTheTable(t *testing.T) {
 	m = held(t)
 	apply(t, m, &catalog.DropTable{Name: "labs", At: 4 * day})
 	refuseWhole(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 5 * day}, "unknown-delivery")
+}
+
+func TestWaitingSlotsAreDecodedOnce(t *testing.T) {
+	m := held(t)
+	expect := func(when string, decoded int64, want ...catalog.Slot) {
+		t.Helper()
+		s := m.Snapshot()
+		before := s.Decoded()
+		if got := slices.Collect(s.WaitingSlots(1)); !slices.Equal(got, want) || s.Decoded()-before != decoded {
+			t.Errorf("%s: %v with %d decoded, want %v with %d", when, got, s.Decoded()-before, want, decoded)
+		}
+	}
+	first := catalog.Slot{Source: "H1", Period: "2025-01", Named: true}
+	second := catalog.Slot{Source: "H2", Period: "2025-02", Named: true}
+	expect("at first", 1, first)
+	expect("again", 0, first)
+
+	apply(t, m, &catalog.HoldDelivery{Commit: *commit(1, 30, "H2", "2025-02", 4*day), At: 4 * day})
+	expect("with another", 1, first, second)
+	apply(t, m, &catalog.DecideDelivery{Delivery: id(20), At: 5 * day})
+	expect("after a rejection", 0, second)
+	apply(t, m, &catalog.DecideDelivery{Delivery: id(30), Approve: true, At: 5 * day})
+	expect("after an approval", 0)
 }

@@ -42,10 +42,11 @@ type state struct {
 
 	sharesIndex bool // a Supersede has its index already
 
-	generation   uint64        // of all trees
-	summaries    *summaryCache // nil in a dry run, which must not pollute the cache
-	cachedGroups *groupCache   // likewise
-	decoded      *atomic.Int64 // see Snapshot.Decoded
+	generation   uint64         // of all trees
+	summaries    *summaryCache  // nil in a dry run, which must not pollute the cache
+	cachedGroups *groupCache    // likewise
+	heldSlots    *heldSlotCache // likewise
+	decoded      *atomic.Int64  // see Snapshot.Decoded
 }
 
 // scalars are the state's counters and clocks.
@@ -66,6 +67,7 @@ func newState() *state {
 		scalars:      scalars{epoch: 1, retention: DefaultRetention, nextTable: 1, nextSeq: 1, nextPartition: 1},
 		summaries:    &summaryCache{},
 		cachedGroups: newGroupCache(),
+		heldSlots:    &heldSlotCache{},
 		decoded:      new(atomic.Int64),
 	}
 	s.tables.versions.Hash = itemHasher(frameTables, wireTableItem)
@@ -95,7 +97,7 @@ const forkGeneration = 1 << 63
 // fork returns a private, mutable copy of a frozen state.
 func (s *state) fork() *state {
 	c := *s
-	c.summaries, c.cachedGroups = nil, nil
+	c.summaries, c.cachedGroups, c.heldSlots = nil, nil, nil
 	c.setGeneration(forkGeneration)
 	return &c
 }

@@ -35,15 +35,19 @@ func (x *Index) Twins(snap *catalog.Snapshot) *Twins {
 	}
 
 	var added []string
-	for _, t := range append(snap.Tables(), snap.DroppedTables()...) {
-		codes := heldSources(snap, t)
-		if x.index == 0 || snap.TableChanged(t.ID) > x.index {
-			codes = append(codes, snap.SourceNames(t.ID)...)
+	add := func(code string) {
+		if !x.delivered[code] {
+			x.delivered[code] = true
+			added = append(added, code)
 		}
-		for _, code := range codes {
-			if !x.delivered[code] {
-				x.delivered[code] = true
-				added = append(added, code)
+	}
+	for _, t := range append(snap.Tables(), snap.DroppedTables()...) {
+		for slot := range snap.WaitingSlots(t.ID) {
+			add(slot.Source)
+		}
+		if x.index == 0 || snap.TableChanged(t.ID) > x.index {
+			for _, code := range snap.SourceNames(t.ID) {
+				add(code)
 			}
 		}
 	}

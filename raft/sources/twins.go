@@ -128,18 +128,17 @@ func (t *Twins) CheckNew(snap *catalog.Snapshot, code string, reserved ...string
 }
 
 func isInUse(snap *catalog.Snapshot, code string) bool {
-	return IsListed(snap, code) || slices.ContainsFunc(snap.Tables(), func(t *schema.Table) bool {
-		return len(snap.LiveDeliveries(t.ID, code)) > 0 || slices.Contains(heldSources(snap, t), code)
-	})
-}
-
-func heldSources(snap *catalog.Snapshot, t *schema.Table) (codes []string) {
-	for _, h := range snap.HeldOf(t.ID) {
-		if !h.Rejected {
-			codes = append(codes, h.Delivery.Source)
+	isHeld := func(t *schema.Table) bool {
+		for slot := range snap.WaitingSlots(t.ID) {
+			if slot.Source == code {
+				return true
+			}
 		}
+		return false
 	}
-	return codes
+	return IsListed(snap, code) || slices.ContainsFunc(snap.Tables(), func(t *schema.Table) bool {
+		return len(snap.LiveDeliveries(t.ID, code)) > 0 || isHeld(t)
+	})
 }
 
 // CheckTwins refuses entries that would add a twin to the list, and lets only an administrator change which codes are

@@ -67,26 +67,39 @@ const (
 // Public stands for every user in a row policy or mask.
 const Public = "public"
 
-func builtinGrants() map[string][]Grant {
-	everywhere := func(rights ...Right) (grants []Grant) {
-		for _, r := range rights {
-			grants = append(grants, Grant{Right: r})
+func builtinRoleNames() []string {
+	return []string{Hospital, Analyst, Steward, Operator, Auditor, Administrator}
+}
+
+// builtinGrants returns the grants that a role comes with. Only a built-in role has any.
+func builtinGrants(role string) []Grant {
+	everywhere := func(rights ...Right) []Grant {
+		grants := make([]Grant, len(rights))
+		for i, r := range rights {
+			grants[i].Right = r
 		}
 		return grants
 	}
-	return map[string][]Grant{
-		Hospital:      {{Right: Select, OwnSources: true}, {Right: Load, OwnSources: true}},
-		Analyst:       everywhere(Select),
-		Steward:       everywhere(TableRights()...),
-		Operator:      everywhere(Operate, Metrics),
-		Auditor:       everywhere(Audit),
-		Administrator: everywhere(AllRights()...),
+	switch fold(role) {
+	case Hospital:
+		return []Grant{{Right: Select, OwnSources: true}, {Right: Load, OwnSources: true}}
+	case Analyst:
+		return everywhere(Select)
+	case Steward:
+		return everywhere(TableRights()...)
+	case Operator:
+		return everywhere(Operate, Metrics)
+	case Auditor:
+		return everywhere(Audit)
+	case Administrator:
+		return everywhere(AllRights()...)
 	}
+	return nil
 }
 
 // isFixedIn returns a test for the original grants of a built-in role. Other grantees have none.
 func isFixedIn(grantee string) func(Grant) bool {
-	fixed := builtinGrants()[fold(grantee)]
+	fixed := builtinGrants(grantee)
 	return func(g Grant) bool { return slices.ContainsFunc(fixed, g.hasShapeOf) }
 }
 

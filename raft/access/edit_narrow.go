@@ -27,7 +27,7 @@ func (h *Holdings) restore(g Grant) bool {
 
 // originalGrant finds the grant that a built-in role comes with for the right of g.
 func originalGrant(role string, g Grant) (Grant, bool) {
-	for _, original := range builtinGrants()[fold(role)] {
+	for _, original := range builtinGrants(role) {
 		if original.Right == g.Right {
 			return original, true
 		}

@@ -54,7 +54,8 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 			WithHint("if a newer version wrote that record, upgrade this node")
 	}
 
-	for name, grants := range builtinGrants() {
+	for _, name := range builtinRoleNames() {
+		grants := builtinGrants(name)
 		role := &Role{Name: name, Builtin: true, Holdings: Holdings{Grants: grants}}
 		if stored, ok := p.roles.get(name); ok {
 			*role = *stored

@@ -34,7 +34,10 @@ func (e *Entry) Sources() []string {
 
 // clipReads shortens the longest lists until all fit. A shortened list ends in More.
 func clipReads(reads []Read) []Read {
-	for limit := 1 << 14; len(reads) > 0 && len(marshal(reads)) > maxReadsBytes; limit /= 2 {
+	if maxEncodedBytes(reads) <= maxReadsBytes { // the usual case is not worth encoding the names of all hospitals
+		return reads
+	}
+	for limit := 1 << 14; len(marshal(reads)) > maxReadsBytes; limit /= 2 {
 		if limit == 0 {
 			return []Read{{Table: More}}
 		}
@@ -51,4 +54,31 @@ func clipReads(reads []Read) []Read {
 		}
 	}
 	return reads
+}
+
+// maxEncodedBytes returns an upper bound on the size of reads as JSON.
+func maxEncodedBytes(reads []Read) (n int) {
+	const memberBytes = 128 // of the names and brackets of a Read
+	for _, r := range reads {
+		n += memberBytes
+		for _, list := range [...][]string{{r.Table, r.Study, r.SourceList}, r.Columns, r.Masked, r.Sources} {
+			for _, text := range list {
+				n += maxQuotedBytes(text) + len(",")
+			}
+		}
+	}
+	return n
+}
+
+// maxQuotedBytes takes each byte to be escaped unless it is common in names.
+func maxQuotedBytes(text string) int {
+	n := len(text) + len(`""`)
+	for i := range len(text) {
+		c := text[i]
+		isPlain := c == ' ' || c >= '(' && c <= ';' || c >= 'A' && c <= 'z' && c != '\\'
+		if !isPlain {
+			n += len(`\u0000`) - 1
+		}
+	}
+	return n
 }

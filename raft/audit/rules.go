@@ -130,6 +130,21 @@ func (l *Log) rulesOf(snap *catalog.Snapshot) map[ruleKey]string {
 	for _, k := range catalog.Kinds(catalog.ClusterScope, catalog.Rule, catalog.Definition) {
 		add(k.Name, snap.Records(k.Name).Prefix(""))
 	}
+	maps.Copy(rules, rulesOfTables(snap))
+	return rules
+}
+
+// recordRulesVersion changes whenever a rule does that is not stored with a table or view.
+func recordRulesVersion(snap *catalog.Snapshot) uint64 {
+	version := snap.Records(catalog.AccessKind).Version()
+	for _, k := range catalog.Kinds(catalog.ClusterScope, catalog.Rule, catalog.Definition) {
+		version = max(version, snap.Records(k.Name).Version())
+	}
+	return version
+}
+
+func rulesOfTables(snap *catalog.Snapshot) map[ruleKey]string {
+	rules := map[ruleKey]string{}
 	for _, t := range slices.Concat(snap.Tables(), snap.Views()) {
 		maps.Copy(rules, tableRules(snap, t))
 	}

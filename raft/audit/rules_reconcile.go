@@ -2,6 +2,7 @@ package audit
 
 import (
 	"context"
+	"maps"
 	"strings"
 	"time"
 
@@ -56,14 +57,45 @@ func loggedRules(snap *catalog.Snapshot) map[ruleKey]string {
 	return rules
 }
 
-// reconciledState changes whenever the rules or loggedRules may have.
+// reconciledState describes a catalog in which the log had every rule.
 type reconciledState struct {
-	data, logged uint64
-	dropped      int64
+	data       uint64 // see DataVersion
+	records    recordVersions
+	tableRules map[ruleKey]string
 }
 
-func reconciledStateOf(snap *catalog.Snapshot) reconciledState {
-	state := reconciledState{data: DataVersion(snap), logged: snap.Records(loggedKind).Version()}
+// recordVersions changes whenever loggedRules may have, or a rule that is stored as a record.
+type recordVersions struct {
+	epoch, rules, logged uint64
+	dropped              int64
+}
+
+func reconciledStateOf(snap *catalog.Snapshot) *reconciledState {
+	return &reconciledState{DataVersion(snap), recordVersionsOf(snap), rulesOfTables(snap)}
+}
+
+// isStillReconciled spares the comparison of the rules of all hospitals after each load and each count of usage.
+func (l *Log) isStillReconciled(snap *catalog.Snapshot) bool {
+	last := l.reconciled.Load()
+	if last == nil || last.records != recordVersionsOf(snap) {
+		return false
+	}
+	if last.data == DataVersion(snap) {
+		return true
+	}
+
+	now := reconciledStateOf(snap)
+	if !maps.Equal(last.tableRules, now.tableRules) {
+		return false
+	}
+	l.reconciled.Store(now)
+	return true
+}
+
+func recordVersionsOf(snap *catalog.Snapshot) recordVersions {
+	state := recordVersions{
+		epoch: snap.Epoch(), rules: recordRulesVersion(snap), logged: snap.Records(loggedKind).Version(),
+	}
 	for name := range snap.Records(recordKind).Prefix("sealed/") {
 		sealed, _ := chainOf(snap, strings.TrimPrefix(name, "sealed/")).sealed()
 		state.dropped += sealed.Dropped
@@ -91,7 +123,7 @@ func (l *Log) reconcile(ctx context.Context) error {
 	if !l.cfg.Reconcile || !l.Active() {
 		return nil
 	}
-	if last := l.reconciled.Load(); last != nil && *last == reconciledStateOf(l.cfg.Catalog.Snapshot()) {
+	if l.isStillReconciled(l.cfg.Catalog.Snapshot()) {
 		return nil
 	}
 	if err := l.await(ctx, l.queue.last()); err != nil {
@@ -102,7 +134,7 @@ func (l *Log) reconcile(ctx context.Context) error {
 	logged, rules := loggedRules(snap), l.rulesOf(snap)
 	missing := differing(logged, rules)
 	if len(missing) == 0 {
-		l.reconciled.Store(new(reconciledStateOf(snap)))
+		l.reconciled.Store(reconciledStateOf(snap))
 		return nil
 	}
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 func TestUnloggedRulesAreFound(t *testing.T) {
@@ -52,4 +53,44 @@ func TestHugeEntriesAreClipped(t *testing.T) {
 	if line, _ := e.encode(); len(line)*groupEntries > catalog.MaxCommandBytes || !slices.Contains(e.Sources(), More) {
 		t.Errorf("the entry has %d bytes", len(line))
 	}
+}
+
+func TestSizeOfReadsIsNeverUnderestimated(t *testing.T) {
+	for c := range rune(0x2030) {
+		text := strings.Repeat(string(c), 200)
+		list := []string{text, "\xff", ""}
+		reads := []Read{{Table: text, Columns: list, Masked: list, Sources: list, Study: text, SourceList: text}, {}}
+		if size, bound := len(marshal(reads)), maxEncodedBytes(reads); size > bound {
+			t.Fatalf("%q takes %d bytes, and at most %d were expected", c, size, bound)
+		}
+	}
+}
+
+func TestOnlyChangedRulesAreComparedAgain(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		l := c.open(Config{Node: "n1", Reconcile: true}) // it is no leader, so only this test reconciles
+		expect := func(change string, isReconciled bool) {
+			t.Helper()
+			if got := l.isStillReconciled(c.Snapshot()); got != isReconciled {
+				t.Errorf("after %s, the rules count as reconciled: %t", change, got)
+			}
+			c.check(l.reconcile(t.Context())) // it logs what is missing
+			c.check(l.reconcile(t.Context()))
+		}
+		putTable := func(name string, traits schema.Traits) {
+			table := schema.Table{Name: name, Columns: []schema.Column{{Name: "n", Type: schema.TypeInt64}}}
+			table.Codec, table.Traits = "zstd", traits
+			_, err := c.Propose(t.Context(), &catalog.PutTable{Table: table})
+			c.check(err)
+		}
+
+		expect("a start", false)
+		putTable("plain", schema.Traits{})
+		expect("a table without rules", true)
+		putTable("secret", schema.Traits{Private: true})
+		expect("a private table", false)
+		c.put(catalog.Record{Kind: accessKind, Name: "user/bo", Body: `{"id":"2"}`})
+		expect("a new user", false)
+		expect("nothing", true)
+	})
 }

@@ -23,6 +23,8 @@ const (
 	// A span ends once its entries without lists fill a file, or all of them fill maxSpanFiles. A file thus stays below
 	// maxFileBytes, and has room for about 400 different lists of 2,000 hospitals.
 	maxSpanFiles = 8
+
+	maxRecentLists = 8
 )
 
 // span is what the writer remembers of the span at the head of its chain. A restart begins a new one.
@@ -30,6 +32,14 @@ type span struct {
 	lists             map[string]bool // the hashes of those spelled out; empty while no span is open
 	bytes, plainBytes int64           // of all lines, and of those that spell out no list
 	headHash          string
+
+	recent []hashedList // the latest first
+}
+
+// hashedList spares the writer from encoding a list again to find its hash.
+type hashedList struct {
+	sources []string
+	hash    string
 }
 
 func listHash(sources []string) string { return hashOf(marshal(sources))[:32] }
@@ -55,7 +65,7 @@ func (s *span) share(reads []Read) (stored []Read, hasNewList bool) {
 			continue
 		}
 
-		r.SourceList = listHash(r.Sources)
+		r.SourceList = s.hashOfList(r.Sources)
 		if s.lists[r.SourceList] {
 			r.Sources = nil
 			continue
@@ -67,6 +77,17 @@ func (s *span) share(reads []Read) (stored []Read, hasNewList bool) {
 		hasNewList = true
 	}
 	return stored, hasNewList
+}
+
+func (s *span) hashOfList(sources []string) string {
+	for _, known := range s.recent {
+		if slices.Equal(known.sources, sources) {
+			return known.hash
+		}
+	}
+	list := hashedList{sources, listHash(sources)}
+	s.recent = slices.Concat([]hashedList{list}, s.recent[:min(len(s.recent), maxRecentLists-1)])
+	return list.hash
 }
 
 func (s *span) countLine(line string, hasNewList bool) {

@@ -35,7 +35,7 @@ type Inliner struct {
 // constant returns the encoded rows of a plan with one scan, or "" if they must be joined. That includes rows that
 // cannot be read: the join then reports why. copies says how often the plan may hold them.
 func (in *Inliner) constant(plan logical.Node, scan *logical.Scan, copies int, encode func() (string, error)) string {
-	shape, ok := logical.Fingerprint(plan, func(*logical.Scan) string { return "" })
+	shape, ok := logical.Fingerprint(plan, func(*logical.Scan) string { return "" }, nil)
 	if !ok || scan.Table.IsAttached() || in.Tables.Rows(scan) > maxRows {
 		return ""
 	}

@@ -16,12 +16,22 @@ const maxRemembered = 1 << 14
 type Memory struct {
 	mu    sync.Mutex
 	found map[xxh3.Uint128]bool
+
+	constants logical.ConstantHashes
+}
+
+// Clear forgets all probes, and with them the lists of people that they have carried.
+func (m *Memory) Clear() {
+	m.constants.Clear()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.found = nil
 }
 
 // Run returns the outcome of an optimized probe, and calls run unless it knows that. version must identify the rows of
 // a scan and whatever else the probe depends on.
 func (m *Memory) Run(probe logical.Node, version func(*logical.Scan) string, run func() (bool, error)) (bool, error) {
-	key, ok := logical.Fingerprint(probe, version)
+	key, ok := logical.Fingerprint(probe, version, &m.constants)
 	if !ok {
 		return run()
 	}

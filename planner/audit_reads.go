@@ -157,15 +157,19 @@ func (t *trail) addScan(r *audit.Read, scan *logical.Scan) {
 		}
 	}
 
-	r.Sources = append(r.Sources, t.exec.hospitalsOf(scan)...)
+	// Most statements have one list of hospitals, which is shared and sorted already.
+	if hospitals := slices.Clip(t.exec.hospitalsOf(scan)); len(r.Sources) == 0 {
+		r.Sources = hospitals
+	} else if !slices.Equal(r.Sources, hospitals) {
+		r.Sources = append(r.Sources, hospitals...)
+	}
 }
 
 // hospitalsOf lists the sources whose rows a scan may return: those that have delivered them, or else those from which
-// they were copied.
+// they were copied. The list must not be modified.
 func (s *execution) hospitalsOf(scan *logical.Scan) []string {
 	f, t := s.footprint, scan.Table
-	all := func() []string { return storedSources(f.today, t.ID) }
-	delivered := physical.Sources(scan, f.scannedSnapshot(scan), f.zone, all)
+	delivered := f.sourcesOf(scan)
 
 	// A statement's rows have no source. An UPDATE may also have put copies into a member's delivery.
 	hasCopies := slices.Contains(delivered, "") || !t.IsProtectedOriginal() && !catalog.IsComputed(t)
@@ -185,7 +189,15 @@ func (s *execution) hospitalsOf(scan *logical.Scan) []string {
 			return physical.Excludes(scan, f.zone, source.ID, code)
 		})
 	}
-	return append(delivered, copied...)
+	return slices.Concat(delivered, copied)
+}
+
+func (f *Footprint) sourcesOf(scan *logical.Scan) []string {
+	snap := f.scannedSnapshot(scan)
+	if synopsis := f.synopsisOf(scan, snap); synopsis != nil {
+		return synopsis.Sources()
+	}
+	return physical.Sources(scan, snap, f.zone, func() []string { return storedSources(f.today, scan.Table.ID) })
 }
 
 func visitScans(n logical.Node, visit func(*logical.Scan)) {
@@ -197,11 +209,25 @@ func visitScans(n logical.Node, visit func(*logical.Scan)) {
 	}
 }
 
-// sortedSet returns the distinct texts other than "".
+// sortedSet returns the distinct texts other than "". It does not copy a list that is such a set already.
 func sortedSet(texts []string) []string {
+	if isSortedSet(texts) {
+		return slices.Clip(texts)
+	}
 	texts = slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" })
 	slices.Sort(texts)
 	return slices.Compact(texts)
+}
+
+func isSortedSet(texts []string) bool {
+	previous := ""
+	for _, text := range texts {
+		if text <= previous {
+			return false
+		}
+		previous = text
+	}
+	return true
 }
 
 // storedSources lists the sources that have rows in any version of a table.

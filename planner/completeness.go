@@ -114,7 +114,10 @@ func (c *coverFinder) addScans(f *Footprint, via route) {
 			continue // not in the answer, like a row policy's list
 		}
 
-		read, next := completeness.Read{Scan: scan.Scan, Snap: snap, Zone: f.zone, HoldsOnly: c.holdsOnly}, via
+		read := completeness.Read{
+			Scan: scan.Scan, Snap: snap, Zone: f.zone, HoldsOnly: c.holdsOnly, Samples: &c.exec.samples,
+		}
+		next := via
 		next.counted = func(source string) bool { return via.counted(source) && f.showsAllOf(t.ID, source) }
 		if t.Summary {
 			c.addSummary(read, next)

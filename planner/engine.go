@@ -9,9 +9,11 @@ import (
 	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/completeness"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/lookup"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/resultcache"
 	"github.com/assaydb/assay/planner/statistics"
 	"github.com/assaydb/assay/planner/temporary"
@@ -110,6 +112,8 @@ type Engine struct {
 	erased     erasure.Cache
 
 	knownSources sources.Index
+	synopses     physical.SynopsisCache
+	samples      completeness.SampleCache
 
 	probed  doubt.Memory
 	lookups lookup.Cache

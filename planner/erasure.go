@@ -18,8 +18,13 @@ func (f *Footprint) checkNotErased(snap *catalog.Snapshot, scans []scanRead) err
 	return nil
 }
 
-// ForgetResults empties the result cache, with its partial aggregates.
-func (e *Engine) ForgetResults() { e.results.Clear() }
+// ForgetResults empties the result cache, with its partial aggregates, and all else that follows from rows.
+func (e *Engine) ForgetResults() {
+	e.results.Clear()
+	e.probed.Clear()
+	e.synopses.Clear()
+	e.samples.Clear()
+}
 
 // RunsSince reports whether a statement that began before t is still running.
 func (e *Engine) RunsSince(t time.Time) bool {

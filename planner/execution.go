@@ -126,7 +126,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		meter:     &meter{},
 		client:    &admission.Client{},
 	}
-	*s.footprint = Footprint{zone: zone, restricted: req.Caller != nil}
+	*s.footprint = Footprint{zone: zone, restricted: req.Caller != nil, synopses: &e.synopses}
 	if e.audit.Active() {
 		s.trail = &trail{exec: s}
 	}

@@ -37,6 +37,7 @@ type Footprint struct {
 	systemTable string            // one of those that it named
 	snap, today *catalog.Snapshot // today has the lists of row policies
 	zone        *time.Location
+	synopses    *physical.SynopsisCache
 	trees       []logical.Node
 	deliveries  []schema.ID // those that no scan accounts for
 
@@ -88,7 +89,7 @@ func (f *Footprint) addName(name string) {
 }
 
 // Deliveries lists the deliveries that the statement inserted, or whose rows or rejects it may have read, in ID order.
-// It stops at limit, because it walks the catalog, and then reports that there are more.
+// It stops at limit, because it may walk the catalog, and then reports that there are more.
 func (f *Footprint) Deliveries(limit int) (ids []schema.ID, more bool) {
 	found := map[schema.ID]bool{}
 	add := func(id schema.ID) bool {
@@ -121,9 +122,22 @@ func (f *Footprint) walkDeliveries(n logical.Node, yield func(schema.ID) bool) {
 	for _, in := range n.Inputs() {
 		f.walkDeliveries(in, yield)
 	}
-	if scan, ok := n.(*logical.Scan); ok {
-		physical.Deliveries(scan, f.scannedSnapshot(scan), f.zone)(yield)
+	scan, ok := n.(*logical.Scan)
+	if !ok {
+		return
 	}
+	snap := f.scannedSnapshot(scan)
+	if synopsis := f.synopsisOf(scan, snap); synopsis == nil || !synopsis.Deliveries(yield) {
+		physical.Deliveries(scan, snap, f.zone)(yield)
+	}
+}
+
+// synopsisOf returns nil if the scan must be judged by a walk over the catalog, as one of the past is.
+func (f *Footprint) synopsisOf(scan *logical.Scan, snap *catalog.Snapshot) *physical.ScanSynopsis {
+	if snap.Index() != f.today.Index() {
+		return nil
+	}
+	return f.synopses.For(scan, snap, f.zone)
 }
 
 func (f *Footprint) scannedSnapshot(scan *logical.Scan) *catalog.Snapshot {

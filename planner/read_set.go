@@ -179,7 +179,7 @@ func (f *Footprint) snapshotOf(scan scanRead) *catalog.Snapshot {
 	return past
 }
 
-// measureScans finds the versions of the scans. It walks the catalog, so it waits until somebody needs them.
+// measureScans finds the versions of the scans. It may walk the catalog, so it waits until somebody needs them.
 func (f *Footprint) measureScans() {
 	if f.read.measured {
 		return
@@ -191,7 +191,10 @@ func (f *Footprint) measureScans() {
 		scan.changed = physical.LastChange(scan.Scan, snap, f.zone)
 		filtered := scan.Filter != nil || scan.RowFilter != nil
 		isSmall := f.today.Totals(scan.Table.ID).Segments <= maxDigestSegments
-		if filtered && (isSmall || physical.HasFewSegments(scan.Scan, snap, f.zone)) {
+		if !filtered || !isSmall && !physical.HasFewSegments(scan.Scan, snap, f.zone) {
+			continue
+		}
+		if synopsis := f.synopsisOf(scan.Scan, snap); synopsis == nil || !synopsis.FollowsLoads() {
 			scan.segments = physical.SegmentsDigest(scan.Scan, snap, f.zone)
 		}
 	}

@@ -177,12 +177,44 @@ func TestQuestionAboutOneTestDecodesTheCatalogOnce(t *testing.T) {
 
 		// Each delivery has a group and a record. The first hospital's deliveries and the opt-outs come on top.
 		once := 2*hospitals*months + 50
-		const sampled = 10 // for the warning of incomplete answers
 		expect("at first", "AVG(value)", once)
-		expect("for another question", "MAX(value), COUNT(DISTINCT _subject)", sampled)
+		expect("for another question", "MAX(value), COUNT(DISTINCT _subject)", 0)
 
 		c.administer(monthOfResults("H1", 3))
 		expect("after a load", "MIN(value)", once)
-		expect("for another question after that", "MEDIAN(value)", sampled)
+		expect("for another question after that", "MEDIAN(value)", 0)
 	}
+}
+
+// A synopsis has only the bounds of so many hospitals, and not their segments.
+func TestAuditOfManyHospitalsDecodesNothing(t *testing.T) {
+	const hospitals = 70
+	c := newPlatformOfResults(t)
+	for i := range hospitals {
+		c.administer(monthOfResults(fmt.Sprintf("X%02d", i), 1))
+	}
+
+	expect := func(condition string, want int) {
+		t.Helper()
+		a := c.try("analyst", "POST /v1/sql?cache=bypass SELECT AVG(value) FROM results WHERE "+condition)
+		if a.status != 200 {
+			t.Fatalf("%s: %d %s", condition, a.status, a.body)
+		}
+		c.awaitEntry(fmt.Sprintf("request_id = '%s' AND LENGTH(sources) - LENGTH(REPLACE(sources, ',', '')) = %d",
+			a.header.Get(api.QueryIDHeader), want-1))
+	}
+	expect("test = 'K'", 1+hospitals)
+	expect("test = 'K' AND taken >= '2025-02-01'", 1)
+
+	before := c.parts.Catalog.Snapshot().Decoded()
+	expect("test >= 'K' AND taken < '2025-03-01'", 1+hospitals)
+	if n := c.parts.Catalog.Snapshot().Decoded() - before; n > 0 {
+		t.Errorf("a new question about an unchanged table decodes %d records", n)
+	}
+
+	loaded := c.try("h2", monthOfResults("H2", 2))
+	expect("test = 'K'", 2+hospitals)
+	expect("test = 'K' AND _period >= '2025-02'", 2)
+	c.administer("POST /v1/deliveries/" + c.locationID(loaded) + "/revert")
+	expect("test = 'K'", 1+hospitals)
 }

@@ -1,12 +1,10 @@
 package completeness
 
 import (
-	"iter"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -21,44 +19,11 @@ const (
 	inPeriod // a date or time within the period
 )
 
-// The size of the sample from which roles follow.
-const (
-	sampledSegments = 24
-	sampledSlots    = 4
-)
-
-// sampleSegments returns a table's first segments, which may hold only stray dates, and those of some recent slots.
-func sampleSegments(snap *catalog.Snapshot, table uint32, a *sources.Attendance) (sample []schema.Segment) {
-	take := func(segments iter.Seq[*schema.Segment], limit int) {
-		for seg := range segments {
-			if len(sample) >= limit {
-				return
-			}
-			sample = append(sample, *seg)
-		}
-	}
-	take(snap.Segments(table), sampledSegments)
-
-	left := sampledSlots
-	for p := len(a.Periods) - 1; p >= 0 && left > 0; p-- {
-		for s := 0; s < len(a.Sources) && left > 0; s++ {
-			if a.Row(s)[p] != sources.Loaded {
-				continue
-			}
-			left--
-			for _, d := range snap.Slot(table, a.Sources[s], a.Periods[p].Name) {
-				take(snap.SegmentsOf(d.ID), 2*sampledSegments)
-			}
-		}
-	}
-	return sample
-}
-
 // roleOfStored tells a stored column's role from a sample. No schema says that the day of sampling follows the period
 // while the day of birth does not.
 func (f *filter) roleOfStored(column uint32, t schema.Type) role {
 	if f.sample == nil {
-		f.sample = sampleSegments(f.Snap, f.Scan.Table.ID, f.attendance)
+		f.sample = f.Samples.get(f.Snap, f.Scan.Table, f.attendance)
 	}
 	switch {
 	case t.IsText() && f.repeats(column, schema.VirtualSourceID):

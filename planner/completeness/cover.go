@@ -18,13 +18,14 @@ const (
 // Cover is the slots of one table that a statement covers.
 type Cover struct {
 	attendance *sources.Attendance
-	named      []bool // by source
-	slots      []bool // like attendance.Marks
+	named      []bool      // by source
+	selections []selection // it has the slots of each
+	scratch    []bool      // see row
 }
 
 // NewCover returns an empty cover. named says of which sources the reader may learn what they have delivered.
 func NewCover(a *sources.Attendance, named func(source string) bool) *Cover {
-	c := &Cover{attendance: a, named: make([]bool, len(a.Sources)), slots: make([]bool, len(a.Marks))}
+	c := &Cover{attendance: a, named: make([]bool, len(a.Sources)), scratch: make([]bool, len(a.Periods))}
 	for i, source := range a.Sources {
 		c.named[i] = named(source)
 	}
@@ -42,28 +43,34 @@ func (c *Cover) Add(counted func(source string) bool, reads ...Read) {
 	for _, read := range reads {
 		(&filter{Read: read, attendance: a, roles: map[int]role{}}).narrow(&sel)
 	}
-
-	for source, selected := range sel.sources {
-		if !selected {
-			continue
-		}
-		row, marks := c.row(source), a.Row(source)
-		for period, selected := range sel.periods {
-			// Testing every pair would be slow, and only those without a delivery can change the outcome much.
-			if selected && (len(sel.pairs) == 0 || marks[period] == sources.Loaded || sel.hasPair(source, period)) {
-				row[period] = true
-			}
-		}
-	}
+	c.selections = append(c.selections, sel)
 }
 
 func (sel *selection) hasPair(source, period int) bool {
 	return !slices.ContainsFunc(sel.pairs, func(passes func(int, int) bool) bool { return !passes(source, period) })
 }
 
+// row says which periods of a source are covered. It is valid until the next call.
 func (c *Cover) row(source int) []bool {
-	n := len(c.attendance.Periods)
-	return c.slots[source*n:][:n]
+	if len(c.selections) == 1 && c.selections[0].sources[source] && len(c.selections[0].pairs) == 0 {
+		return c.selections[0].periods
+	}
+
+	clear(c.scratch)
+	marks := c.attendance.Row(source)
+	for i := range c.selections {
+		sel := &c.selections[i]
+		if !sel.sources[source] {
+			continue
+		}
+		for period, selected := range sel.periods {
+			// Testing every pair would be slow, and only those without a delivery can change the outcome much.
+			if selected && (len(sel.pairs) == 0 || marks[period] == sources.Loaded || sel.hasPair(source, period)) {
+				c.scratch[period] = true
+			}
+		}
+	}
+	return c.scratch
 }
 
 // Shortfall is what an answer lacks.
@@ -89,19 +96,9 @@ func (c *Cover) Shortfall(except []string) Shortfall {
 		if _, skipped := slices.BinarySearch(except, name); skipped {
 			continue
 		}
-		worst, row := sources.Absent, c.row(source)
-		for period, mark := range c.attendance.Row(source) {
-			if !row[period] {
-				continue
-			}
-			worst = max(worst, mark)
-			if mark.IsExpected() && mark != sources.Awaited {
-				out.dueSlots++
-			}
-			if mark.IsGap() {
-				out.lackingSlots++
-			}
-		}
+		worst, due, lacking := countMarks(c.attendance.Row(source), c.row(source))
+		out.dueSlots += due
+		out.lackingSlots += lacking
 
 		if worst.IsExpected() {
 			out.Expected++
@@ -114,6 +111,27 @@ func (c *Cover) Shortfall(except []string) Shortfall {
 		}
 	}
 	return out
+}
+
+// countMarks sums up the covered marks of one source. Nearly all are Loaded.
+func countMarks(marks []sources.Mark, covered []bool) (worst sources.Mark, due, lacking int) {
+	covered = covered[:len(marks)]
+	for period, mark := range marks {
+		switch {
+		case !covered[period]:
+		case mark == sources.Loaded:
+			due++
+		case mark.IsGap():
+			lacking++
+			fallthrough
+		default:
+			worst = max(worst, mark)
+		}
+	}
+	if due > 0 {
+		worst = max(worst, sources.Loaded)
+	}
+	return worst, due + lacking, lacking
 }
 
 // Describe words a shortfall that is not Unnamed.

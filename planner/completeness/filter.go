@@ -22,6 +22,7 @@ type Read struct {
 
 	// HoldsOnly reports whether a text is the only value of a column within a segment.
 	HoldsOnly func(seg *schema.Segment, column uint32, text string) bool
+	Samples   *SampleCache // may be nil
 
 	AllSources bool // each row sums up all sources, so the scan's _source says nothing
 }
@@ -53,7 +54,10 @@ func (f *filter) narrow(sel *selection) {
 
 func (f *filter) apply(term expr.Expr, sel *selection) {
 	var roles role
-	columns, others := expr.Columns(term), false
+	columns, others := decidingColumns(term)
+	if len(columns) == 0 && others {
+		return
+	}
 	for _, ordinal := range columns {
 		r := f.roleOf(ordinal)
 		roles, others = roles|r, others || r == unrelated
@@ -76,6 +80,19 @@ func (f *filter) apply(term expr.Expr, sel *selection) {
 	for i := 0; byPeriod && i < len(sel.periods); i++ {
 		sel.periods[i] = sel.periods[i] && f.mayPass(term, -1, i)
 	}
+}
+
+// decidingColumns returns the columns that a condition reads outside its tests of opt-outs, and whether it has such a
+// test. Those read each row's source, but never rule one out.
+func decidingColumns(term expr.Expr) (columns []int, testsOptOuts bool) {
+	rest := expr.Rewrite(term, func(e expr.Expr) expr.Expr {
+		if call, ok := e.(*expr.Call); ok && call.Name == expr.IsListed {
+			testsOptOuts = true
+			return &expr.Literal{Value: schema.BoolValue(false)}
+		}
+		return e
+	})
+	return expr.Columns(rest), testsOptOuts
 }
 
 func (f *filter) roleOf(ordinal int) role {

@@ -17,6 +17,9 @@ type probe struct {
 
 // MayHold reports false if the statistics prove that a column is NULL in every live segment.
 func (c *Cache) MayHold(ctx context.Context, snap *catalog.Snapshot, table, column uint32) bool {
+	if snap.Totals(table).Segments > maxProbedSegments {
+		return true
+	}
 	key := columnKey{table, column}
 	c.mu.Lock()
 	known, ok := c.probes[key]
@@ -26,14 +29,12 @@ func (c *Cache) MayHold(ctx context.Context, snap *catalog.Snapshot, table, colu
 	}
 
 	known = probe{epoch: snap.Epoch(), changed: snap.TableChanged(table)}
-	read := 0
 	for seg := range snap.Segments(key.table) {
 		columns, ok := c.segmentColumns(ctx, seg)
 		if !ok {
 			return true
 		}
-		read++
-		if columns[key.column].hasValues || read > maxProbedSegments {
+		if columns[key.column].hasValues {
 			known.mayHold = true
 			break
 		}

@@ -4,5 +4,7 @@
 // new stage wherever rows cross between nodes. The resulting [Plan] has an upper bound on the bytes to read. Start
 // reading in build.go. An aggregation may read rollups in place of segments (rollup.go).
 //
+// A [Synopsis] tells the audit log whose rows a scan may return.
+//
 // Build starts no goroutines. Its cost grows with the number of segments, never with the number of rows.
 package physical

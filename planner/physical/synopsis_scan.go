@@ -16,6 +16,8 @@ type ScanSynopsis struct {
 	cond  expr.Expr
 	zone  *time.Location
 	prune func(*schema.Segment) expr.Verdict
+	// mayHoldIn tests cond against the bounds of stored columns, and against a source unless that is nil.
+	mayHoldIn func(bounds *schema.Segment, source *string) bool
 
 	tested   []uint32 // the columns that cond reads, apart from its test of opt-outs
 	admitted []string // the periods that cond does not rule out, if it tests them
@@ -34,6 +36,7 @@ func testedColumns(n *logical.Scan) (ids []uint32) {
 func (y *Synopsis) under(n *logical.Scan, zone *time.Location, tested []uint32) *ScanSynopsis {
 	v := &ScanSynopsis{Synopsis: y, scan: n, cond: scanPredicate(n), zone: zone, tested: tested}
 	v.prune = (&builder{zone: zone}).pruner(n, v.cond)
+	v.mayHoldIn = v.newBoundsTest()
 	if v.tests(schema.VirtualPeriodID) {
 		v.admitted = slices.DeleteFunc(slices.Clone(y.periods), func(period string) bool {
 			return excludesRange(v.cond, zone, n, schema.VirtualPeriodID, period, period)
@@ -86,8 +89,10 @@ func (v *ScanSynopsis) mayMatch(s *sourceSynopsis, isInBounds bool) bool {
 	return isInBounds || v.mayHoldIn(&s.hull, &s.name)
 }
 
-// mayHoldIn tests the predicate against the bounds of stored columns, and against a source unless that is nil.
-func (v *ScanSynopsis) mayHoldIn(bounds *schema.Segment, source *string) bool {
+// newBoundsTest returns mayHoldIn, which allocates nothing for each source.
+func (v *ScanSynopsis) newBoundsTest() func(*schema.Segment, *string) bool {
+	var bounds *schema.Segment
+	var source *string
 	bound := func(ordinal int) (schema.Bound, bool) {
 		switch id := v.scan.Columns[ordinal]; {
 		case id < schema.VirtualSourceID:
@@ -98,7 +103,10 @@ func (v *ScanSynopsis) mayHoldIn(bounds *schema.Segment, source *string) bool {
 		}
 		return schema.Bound{}, false
 	}
-	return v.cond == nil || expr.Prune(v.cond, v.zone, bound, bounds.Rows) != expr.None
+	return func(seg *schema.Segment, name *string) bool {
+		bounds, source = seg, name
+		return v.cond == nil || expr.Prune(v.cond, v.zone, bound, bounds.Rows) != expr.None
+	}
 }
 
 // eachPart yields the parts of a sampled source that may match, the newest first. It reports false if it was stopped.

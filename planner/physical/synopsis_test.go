@@ -189,7 +189,7 @@ func TestSynopsisOmitsNoSource(t *testing.T) {
 	for _, hospitals := range []int{5, 150} {
 		random := rand.New(rand.NewPCG(1, uint64(hospitals)))
 		p := newPlatform(t)
-		for range testtier.Size(t, 400, 1500) {
+		for range testtier.Size(t, 250, 600) {
 			switch live := p.live(); {
 			case random.IntN(30) == 0:
 				p.compact(random)

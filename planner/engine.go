@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/completeness"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/lookup"
 	"github.com/assaydb/assay/planner/operator"
@@ -114,6 +115,8 @@ type Engine struct {
 	erased     erasure.Cache
 
 	knownSources sources.Index
+	synopses     physical.SynopsisCache
+	samples      completeness.SampleCache
 
 	probed  doubt.Memory
 	lookups lookup.Cache

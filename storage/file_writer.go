@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"crypto/sha256"
 	"hash"
+	"sync"
 
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -30,12 +31,16 @@ type fileWriter struct {
 // writeBuffer is sized to coalesce small writes. Column chunks are larger and bypass it.
 const writeBuffer = 64 << 10
 
+var writeBuffers = sync.Pool{New: func() any { return bufio.NewWriterSize(nil, writeBuffer) }}
+
 func (d *dataDir) create(name string) (*fileWriter, error) {
 	f, err := d.fs.Create(name)
 	if err != nil {
 		return nil, diskError("create", name, err)
 	}
-	return &fileWriter{name: name, file: f, buf: bufio.NewWriterSize(f, writeBuffer), sum: sha256.New()}, nil
+	buf := writeBuffers.Get().(*bufio.Writer)
+	buf.Reset(f)
+	return &fileWriter{name: name, file: f, buf: buf, sum: sha256.New()}, nil
 }
 
 // reserveFor returns the free space that the files of a table must leave alone.
@@ -82,6 +87,7 @@ func (w *fileWriter) digest() (d schema.Digest) {
 func (w *fileWriter) finish() error {
 	syncErr := w.awaitSync()
 	err := w.buf.Flush()
+	writeBuffers.Put(w.buf)
 	w.buf = nil
 	if err != nil {
 		w.file.Close()

@@ -233,3 +233,34 @@ func TestResetWriterWritesTheSame(t *testing.T) {
 		}
 	})
 }
+
+func TestRecycledMemoryChangesNoByte(t *testing.T) {
+	id := schema.NewID()
+	writeMonth := func(rows int, sorted, recycles bool) []byte {
+		table, b := storagetest.LabTable(storagetest.LabMonth(rows), sorted)
+		var file bytes.Buffer
+		w := segment.NewWriter(&file, segment.Options{Table: table, ID: id, SubjectFilter: table.Subject.Column})
+		if err := w.Write(b); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := w.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if recycles {
+			w.Recycle()
+		}
+		return file.Bytes()
+	}
+
+	sizes := []int{6, 3000, 30, 9000, 1500}
+	var want [][]byte
+	for i, rows := range sizes {
+		want = append(want, writeMonth(rows, i%2 == 1, false))
+	}
+	for round := range 3 * len(sizes) {
+		i := round * (1 + round/len(sizes)) % len(sizes) // each size follows several others
+		if !bytes.Equal(writeMonth(sizes[i], i%2 == 1, true), want[i]) {
+			t.Errorf("round %d: the segment of %d rows differs from that of a new writer", round, sizes[i])
+		}
+	}
+}

@@ -3,6 +3,7 @@ package segment
 import (
 	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -46,7 +47,8 @@ func (s *Sketch) Merge(o Sketch) {
 		return
 	}
 	if s.registers == nil {
-		s.registers = make([]uint8, sketchRegisters)
+		s.registers = slices.Clone(o.registers)
+		return
 	}
 	for i, r := range o.registers {
 		s.registers[i] = max(s.registers[i], r)

@@ -66,13 +66,17 @@ func (f *File) hashColumns(ctx context.Context, parallel int, columns []ColumnSt
 		mu.Lock()
 		defer mu.Unlock()
 		column.Hash.Add(h.sum)
-		column.Distinct.Merge(h.distinct)
+		if h.hasValues {
+			column.Distinct.Merge(h.distinct)
+		}
 	}
 
 	group, ctx := errgroup.WithContext(ctx)
 	for range max(1, parallel) {
 		group.Go(panics.Guard(func() error {
-			h := &chunkHasher{sketches: len(f.Columns()) <= wideTableColumns+1+labelColumns}
+			h := chunkHashers.Get().(*chunkHasher)
+			defer h.recycle()
+			h.sketches = len(f.Columns()) <= wideTableColumns+1+labelColumns
 			for i := int(next.Add(1) - 1); i < len(columns)*len(f.index.groups); i = int(next.Add(1) - 1) {
 				if err := ctx.Err(); err != nil {
 					return err
@@ -93,10 +97,23 @@ type chunkHasher struct {
 	sketches bool
 	sum      schema.ColumnHash
 	distinct Sketch
+	// hasValues says that distinct has had a value added. Otherwise the column's sketch must not get registers.
+	hasValues bool
 
 	reader ChunkReader
 	dense  encoding.Compactor
 	hasher batch.Hasher
+}
+
+var chunkHashers = sync.Pool{New: func() any { return new(chunkHasher) }}
+
+// recycle keeps the buffers, which hold one page, for the next file.
+func (h *chunkHasher) recycle() {
+	r := &h.reader
+	h.reader = ChunkReader{raw: r.raw, body: r.body, dec: r.dec, valid: r.valid}
+	if cap(r.raw)+cap(r.body)+cap(r.dec.Data) <= maxRecycledBytes {
+		chunkHashers.Put(h)
+	}
 }
 
 // hash sets sum and distinct, hashing each dictionary entry only once. It also verifies the stored sum and entry
@@ -104,7 +121,8 @@ type chunkHasher struct {
 func (h *chunkHasher) hash(f *File, group, column int) error {
 	r := &h.reader
 	r.Reset(f, group, column)
-	h.sum, h.distinct = schema.ColumnHash{}, Sketch{}
+	h.sum, h.hasValues = schema.ColumnHash{}, false
+	clear(h.distinct.registers)
 	dict, err := r.Dictionary()
 	if err != nil {
 		return err
@@ -171,6 +189,7 @@ func (h *chunkHasher) addValues(v *batch.Vector, counts []uint64) {
 		tile := h.hasher.Tile(v, k)
 		if h.sketches {
 			h.distinct.add(tile)
+			h.hasValues = true
 		}
 		if counts == nil {
 			h.sum.AddAll(tile)
@@ -189,9 +208,14 @@ func (r *ChunkReader) storedPage(i int) (*batch.Vector, error) {
 	return &r.vec, err
 }
 
+const hashBufferBytes = 256 << 10
+
+var hashBuffers = sync.Pool{New: func() any { return new([hashBufferBytes]byte) }}
+
 // hashFile writes a whole file to h.
 func hashFile(ctx context.Context, h io.Writer, r io.ReaderAt, size int64, name string) error {
-	buf := make([]byte, min(size, 256<<10))
+	buf := hashBuffers.Get().(*[hashBufferBytes]byte)
+	defer hashBuffers.Put(buf)
 	for at := int64(0); at < size; {
 		if err := ctx.Err(); err != nil {
 			return err

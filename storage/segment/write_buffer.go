@@ -39,18 +39,6 @@ type columnBuffer struct {
 	summary columnSummary // over the whole file
 }
 
-func newColumnBuffer(c schema.Column, optional, wide bool) *columnBuffer {
-	col := &columnBuffer{
-		Column:    c,
-		optional:  optional,
-		wideTable: wide,
-		dict:      encoding.NewDictBuilder(c.Type),
-		flat:      &batch.Vector{Type: c.Type},
-	}
-	col.reset()
-	return col
-}
-
 func (c *columnBuffer) reset() {
 	if c.valid != nil {
 		c.spareValid = c.valid

@@ -31,6 +31,7 @@ func (s *Writer) flush() error {
 		return err
 	}
 
+	s.peakBytes = max(s.peakBytes, s.memBytes())
 	s.markSlices()
 	g := rowGroup{rows: int64(s.columns[0].rows), chunks: make([]*chunk, 0, len(s.columns))}
 	done := make([]encodedColumn, len(s.columns))

@@ -31,6 +31,8 @@ type Writer struct {
 	order    orderCheck
 	subjects *encoding.DictBuilder // the distinct probes for the filter of subjects; may be nil
 	err      error                 // sticky; the file is unusable after a failure
+
+	peakBytes int64 // of the largest row group that was buffered
 }
 
 // hashingWriter counts and hashes the bytes written to the file.
@@ -59,30 +61,27 @@ func NewWriter(w io.Writer, opt Options) *Writer {
 	s.order.reset(t)
 	s.setFile(w)
 	s.index = &index{segment: opt.ID, delivery: opt.Delivery, table: t.ID, version: t.Version, pageRows: opt.PageRows}
+	spare := spareWriterMemory.Get().(*writerMemory)
 	for _, c := range t.Columns {
-		s.addColumn(c, true)
+		s.addColumn(spare, c, true)
 		s.columns[len(s.columns)-1].sorted = len(t.SortBy) > 0 && t.SortBy[0] == c.ID
 		s.columns[len(s.columns)-1].ofSortedResults = len(t.SortBy) > 0 && t.HasSubject()
 	}
 
 	if !opt.Bare {
-		s.addColumn(deliveryColumn(), false)
+		s.addColumn(spare, deliveryColumn(), false)
 	}
 	if s.labels.of = opt.Labels; opt.Labels != nil {
 		for _, c := range LabelColumns() {
-			s.addColumn(c, false)
+			s.addColumn(spare, c, false)
 		}
 	}
 	if opt.Lines {
-		s.addColumn(schema.LineColumn(), true)
+		s.addColumn(spare, schema.LineColumn(), true)
 	}
 
-	for range min(opt.Parallel, len(s.columns)) {
-		s.encoders = append(s.encoders, &chunkEncoder{
-			values:   encoding.NewEncoder(),
-			codec:    compression.CodecOf(t.Codec),
-			pageRows: opt.PageRows,
-		})
+	for i := range min(opt.Parallel, len(s.columns)) {
+		s.encoders = append(s.encoders, spare.encoder(i, compression.CodecOf(t.Codec), opt.PageRows))
 	}
 	return s
 }
@@ -119,8 +118,9 @@ func (s *Writer) Reset(w io.Writer, id schema.ID) {
 	}
 }
 
-func (s *Writer) addColumn(c schema.Column, optional bool) {
-	s.columns = append(s.columns, newColumnBuffer(c, optional, len(s.opt.Table.Columns) > wideTableColumns))
+func (s *Writer) addColumn(spare *writerMemory, c schema.Column, optional bool) {
+	isWide := len(s.opt.Table.Columns) > wideTableColumns
+	s.columns = append(s.columns, spare.column(len(s.columns), c, optional, isWide))
 	s.index.columns, s.index.optional = append(s.index.columns, c), append(s.index.optional, optional)
 }
 

@@ -35,7 +35,7 @@ func (d *DictBuilder) Reset(t schema.Type) {
 	if d.Entries == nil {
 		d.Entries = &batch.Vector{Type: t}
 	}
-	if d.slots == nil || len(d.slots) > max(1<<12, 32*d.Len()) {
+	if d.slots == nil || len(d.slots) > max(1<<14, 32*d.Len()) {
 		d.slots = make([]uint32, minSlots)
 	} else {
 		clear(d.slots)

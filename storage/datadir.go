@@ -139,18 +139,22 @@ func (d *dataDir) tempPath(name string) string {
 	return d.path(draftsDir, "heal-"+filepath.Base(filepath.Dir(name))+"-"+filepath.Base(name))
 }
 
-// install durably renames a complete file to its final path. It retries once because removeIfEmpty may delete the
-// directory concurrently.
+// install durably renames a complete file to its final path.
 func (d *dataDir) install(tmp, name string) error {
+	if err := d.move(tmp, name); err != nil {
+		return err
+	}
+	return d.syncEntry(name)
+}
+
+// move is install without the syncs. It retries once because removeIfEmpty may delete the directory concurrently.
+func (d *dataDir) move(tmp, name string) error {
 	dir := filepath.Dir(name)
 	for retry := true; ; retry = false {
 		if err := d.fs.MkdirAll(dir); err != nil {
 			return diskError("create directory", dir, err)
 		}
 		err := d.fs.Rename(tmp, name)
-		if err == nil {
-			return d.syncEntry(name)
-		}
 		if !retry || !errors.Is(err, fs.ErrNotExist) {
 			return diskError("move to", name, err)
 		}
@@ -164,7 +168,14 @@ func (d *dataDir) syncEntry(name string) error {
 	if err := d.syncDir(dir); err != nil {
 		return err
 	}
+	if err := d.syncEntryOnce(dir); err != nil {
+		return err
+	}
+	return d.syncEntryOnce(filepath.Dir(dir))
+}
 
+// syncEntryOnce makes the entry of a table's or a delivery's directory durable, unless it is known to be.
+func (d *dataDir) syncEntryOnce(dir string) error {
 	d.mu.Lock()
 	synced := d.synced[dir]
 	d.mu.Unlock()
@@ -172,10 +183,8 @@ func (d *dataDir) syncEntry(name string) error {
 		return nil
 	}
 
-	for _, parent := range []string{filepath.Dir(dir), d.path(segmentsDir)} {
-		if err := d.syncDir(parent); err != nil {
-			return err
-		}
+	if err := d.syncDir(filepath.Dir(dir)); err != nil {
+		return err
 	}
 
 	d.mu.Lock()

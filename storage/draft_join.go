@@ -16,11 +16,20 @@ func newRevision() uint32 { return 1 + rand.Uint32N(math.MaxUint32) }
 // nothing refers to; see Leftovers.
 func (d *Draft) join() error {
 	d.result.Files = d.files
+	dir, final := d.store.dir, ""
 	for c := range d.result.Replicas() {
-		final := filepath.Join(d.store.dir.deliveryDir(d.table.ID, d.id), c.Name())
-		if err := d.store.dir.install(filepath.Join(d.dir, c.Name()), final); err != nil {
+		final = filepath.Join(dir.deliveryDir(d.table.ID, d.id), c.Name())
+		if err := dir.move(filepath.Join(d.dir, c.Name()), final); err != nil {
 			return err
 		}
+	}
+	if final != "" {
+		if err := dir.syncEntry(final); err != nil { // and so those of the other files
+			return err
+		}
+	}
+
+	for c := range d.result.Replicas() {
 		d.store.inventory.add(c.Key())
 	}
 	return diskError("remove", d.dir, d.store.fs.RemoveAll(d.dir))

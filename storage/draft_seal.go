@@ -17,6 +17,10 @@ func (d *Draft) finish(ctx context.Context) error {
 		return err
 	}
 
+	if d.writer != nil {
+		d.writer.Recycle()
+		d.writer = nil
+	}
 	for _, p := range d.partitions {
 		if len(p.segments) > 0 {
 			d.files = append(d.files, p.stats)
@@ -90,7 +94,7 @@ func (d *Draft) publish() error {
 	}
 
 	failpoint.Hit("draft/target-made")
-	if err := s.dir.syncDir(s.dir.path(segmentsDir)); err != nil {
+	if err := s.dir.syncEntryOnce(table); err != nil {
 		return err
 	}
 

@@ -66,7 +66,20 @@ func (f *Finder) EachPatientIn(ctx context.Context, s Stored, visit func(Patient
 	wantsMore := true
 	err := f.Read(ctx, s.Table, ids, []schema.Segment{s.Segment}, func(b *batch.Batch) {
 		who := vectorsOf(b, ids, columns)
+		// Rows are sorted by test, so a patient recurs throughout a batch. Its code tells that at once.
+		var isVisited []bool
+		hasOneSource := who[2].Enc == batch.Const && who[3].Enc == batch.Const
+		if hasOneSource && who[0].Enc == batch.Dict && who[0].Dict.Values.Len <= b.Len {
+			isVisited = make([]bool, who[0].Dict.Values.Len)
+		}
+
 		for i := 0; i < b.Len && wantsMore; i++ {
+			if isVisited != nil && !who[0].IsNull(i) {
+				if isVisited[who[0].Codes[i]] {
+					continue
+				}
+				isVisited[who[0].Codes[i]] = true
+			}
 			if p := patientAfter(previous, who, i); p != previous {
 				previous = p
 				wantsMore = visit(p)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/ingest/roster"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -116,10 +117,12 @@ func (rw *Rewriter) hideArrived(ctx context.Context, snap *catalog.Snapshot, tab
 	if err != nil {
 		return err
 	}
-	lists := rw.writer.Lists(snap).Hurried()
-	given, err := lists.EntriesNear(ctx, listed, t, since)
+	// Every load passes here, and next month's amendments replace its segments. Their pages would only fill the cache.
+	arrived := rw.writer.Lists(snap)
+	arrived.Read = stored.Rows{Store: rw.writer.Store, Uncached: true}.Read
+	given, err := arrived.Hurried().EntriesNear(ctx, listed, t, since)
 	if err == nil {
-		_, err = rw.hideSimilar(ctx, lists, given)
+		_, err = rw.hideSimilar(ctx, rw.writer.Lists(snap).Hurried(), given)
 	}
 	return err
 }

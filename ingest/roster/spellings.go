@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // A number that is similar to an opt-out becomes an entry of the list, under protection.SimilarPeriod. So it is hidden
@@ -22,9 +23,9 @@ import (
 type Spellings struct {
 	List *schema.Table
 
-	given   map[string][]entry // the entries that somebody has given, by fold
-	similar map[entry]bool     // those that were added for them
-	sources []renumber.Patient // those of the given entries, each once
+	given   map[string][]entry  // the entries that somebody has given, by fold
+	similar map[entry]bool      // those that were added for them
+	sources map[string][]string // those of the given entries, by subject.FoldSource
 }
 
 // SpellingsCache reads the list once for each of its versions. The zero value is ready for concurrent use.
@@ -60,7 +61,7 @@ func (c *SpellingsCache) Of(ctx context.Context, l Lists) (*Spellings, error) {
 
 // Spellings reads the platform's opt-out list, which may be missing.
 func (l Lists) Spellings(ctx context.Context) (*Spellings, error) {
-	s := &Spellings{given: map[string][]entry{}, similar: map[entry]bool{}}
+	s := &Spellings{given: map[string][]entry{}, similar: map[entry]bool{}, sources: map[string][]string{}}
 	list, ok := l.Snap.OptOutList()
 	if !ok {
 		return s, nil
@@ -81,7 +82,8 @@ func (l Lists) Spellings(ctx context.Context) (*Spellings, error) {
 		return nil, fmt.Errorf("read the opt-out list: %w", err)
 	}
 	for source := range sources {
-		s.sources = append(s.sources, renumber.Patient{Source: source})
+		folded := subject.FoldSource(source)
+		s.sources[folded] = append(s.sources[folded], source)
 	}
 	return s, nil
 }
@@ -143,14 +145,20 @@ func (l Lists) EntriesNear(
 	if len(s.given) == 0 {
 		return nil, nil
 	}
-	twins := l.Twins()
-	sameSource := func(listed, stored string) bool {
-		return !t.Subject.PerSource || listed == "" || stored == "" || listed == stored || twins.Are(listed, stored)
+	// A load must not pay for each hospital on the list, so the spellings of a stored source are looked up once.
+	twins, listedAs := l.Twins(), map[string][]string{}
+	spellingsOf := func(stored string) []string {
+		if _, known := listedAs[stored]; !known {
+			isOther := func(listed string) bool { return listed != stored && !twins.Are(listed, stored) }
+			listedAs[stored] = slices.DeleteFunc(slices.Clone(s.sources[subject.FoldSource(stored)]), isOther)
+		}
+		return listedAs[stored]
 	}
+	meetsAll := func(stored string) bool { return !t.Subject.PerSource || stored == "" }
 	hasEntries := func(source string) bool {
-		return t.Subject.SourceColumn != 0 || slices.ContainsFunc(s.sources, func(p renumber.Patient) bool {
-			return sameSource(p.Source, strings.TrimSpace(source))
-		})
+		source = strings.TrimSpace(source)
+		hasUnsourced := slices.Contains(s.sources[""], "")
+		return t.Subject.SourceColumn != 0 || meetsAll(source) || hasUnsourced || len(spellingsOf(source)) > 0
 	}
 
 	near := map[renumber.Patient]bool{}
@@ -158,9 +166,17 @@ func (l Lists) EntriesNear(
 	finder, decided := l.Finder(t), l.decisions()
 	visit := func(p renumber.Patient) bool {
 		folded = appendFolded(folded[:0], p.Identifier)
-		for _, e := range s.given[string(folded)] {
+		entries := s.given[string(folded)]
+		if len(entries) == 0 {
+			return true
+		}
+		spellings := spellingsOf(p.Source)
+		for _, e := range entries {
+			if isAtSource := meetsAll(p.Source) || e.source == "" || slices.Contains(spellings, e.source); !isAtSource {
+				continue
+			}
 			other := entry{e.source, p.Identifier}
-			if !near[e.patient()] && sameSource(e.source, p.Source) && !s.isListed(other) && !decided.differ(e, other) {
+			if !near[e.patient()] && !s.isListed(other) && !decided.differ(e, other) {
 				near[e.patient()] = true
 			}
 		}

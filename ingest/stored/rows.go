@@ -16,7 +16,10 @@ type Scanner interface {
 }
 
 // Rows reads the live rows of segments.
-type Rows struct{ Store Scanner }
+type Rows struct {
+	Store    Scanner
+	Uncached bool // see scan.Request
+}
 
 // Read passes the given columns to consume, in batches without a selection. A batch is valid only during the call.
 func (r Rows) Read(
@@ -26,7 +29,7 @@ func (r Rows) Read(
 		return nil
 	}
 	running, err := r.Store.Scan(ctx, &scan.Request{
-		Table: t, Columns: columns, Output: len(columns), Segments: segments,
+		Table: t, Columns: columns, Output: len(columns), Segments: segments, Uncached: r.Uncached,
 	})
 	if err != nil {
 		return err
@@ -49,7 +52,7 @@ func (r Rows) Stream(
 	if len(segments) == 0 {
 		return consume(NoRows)
 	}
-	req := &scan.Request{Table: t, Segments: segments, Output: len(t.Columns) + len(virtual)}
+	req := &scan.Request{Table: t, Segments: segments, Output: len(t.Columns) + len(virtual), Uncached: r.Uncached}
 	for _, c := range t.Columns {
 		req.Columns = append(req.Columns, c.ID)
 	}

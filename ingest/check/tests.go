@@ -52,6 +52,7 @@ func (f *File) compareTests(
 		if judge.Settled() {
 			break
 		}
+		past.wanted = judge.OpenTests()
 		summaries, err := past.summaries(ctx, deliveries)
 		if err != nil {
 			f.Logger.Warn("cannot compare the tests of a delivery", "delivery", r.DeliveryID, "error", err)
@@ -126,6 +127,7 @@ type pastTests struct {
 	receipts receipt.Reader
 	snap     *catalog.Snapshot
 	columns  drift.Columns
+	wanted   map[string]bool // see receipt.Reader.Tests
 	scans    int
 }
 
@@ -143,7 +145,7 @@ func (p *pastTests) summaries(ctx context.Context, deliveries []*catalog.Deliver
 // summary returns the summary in a delivery's receipt file. If the delivery is older than the table's declaration of
 // tests, or was rewritten since, it has none, and its rows are read instead.
 func (p *pastTests) summary(ctx context.Context, d *catalog.Delivery) (*drift.Summary, error) {
-	tests, err := p.receipts.Tests(ctx, d)
+	tests, err := p.receipts.Tests(ctx, d, p.wanted)
 	if err != nil || tests != nil && tests.Columns == p.columns {
 		return tests, err
 	}

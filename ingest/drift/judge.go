@@ -29,7 +29,10 @@ type Finding struct {
 func (f Finding) NewUnit() bool { return f.Now.Unit != f.Before.Unit }
 
 // Judge compares a delivery with other periods of its source.
-type Judge struct{ cases []pending }
+type Judge struct {
+	cases []pending
+	open  map[string]bool // nil until OpenTests is called for the next period
+}
 
 // pending is what has been learned about one series.
 type pending struct {
@@ -73,15 +76,24 @@ func (c *pending) settled() bool {
 	return c.unitKnown && (c.compared || c.Count < minValues)
 }
 
-// Compare takes the deliveries of the next period. Call it for the nearest period first.
-func (j *Judge) Compare(period string, deliveries []*Summary) {
-	byKey, byTest := map[Key]Series{}, map[string]Series{} // the largest of each
-	open := map[string]bool{}                              // after the nearest period, only rare tests are left
-	for i := range j.cases {
-		if c := &j.cases[i]; !c.settled() {
-			open[c.Test] = true
+// OpenTests returns the tests whose findings a further period could change. After the nearest, only rare ones are left.
+func (j *Judge) OpenTests() map[string]bool {
+	if j.open == nil {
+		j.open = map[string]bool{}
+		for i := range j.cases {
+			if c := &j.cases[i]; !c.settled() {
+				j.open[c.Test] = true
+			}
 		}
 	}
+	return j.open
+}
+
+// Compare takes the deliveries of the next period. Call it for the nearest period first.
+func (j *Judge) Compare(period string, deliveries []*Summary) {
+	open := j.OpenTests()
+	j.open = nil
+	byKey, byTest := make(map[Key]Series, len(open)), make(map[string]Series, len(open)) // the largest of each
 	for _, d := range deliveries {
 		for _, s := range d.Series {
 			if !open[s.Test] {
@@ -98,8 +110,11 @@ func (j *Judge) Compare(period string, deliveries []*Summary) {
 
 	for i := range j.cases {
 		c := &j.cases[i]
+		if c.settled() {
+			continue
+		}
 		usual, hasTest := byTest[c.Test]
-		if !hasTest || c.settled() {
+		if !hasTest {
 			continue
 		}
 

@@ -9,8 +9,10 @@ import (
 // ParseSummary decodes a Summary from JSON. A load reads those of up to twelve earlier periods, since a rare test is
 // seldom settled by the nearest, and encoding/json would take a tenth of a small load's time for that. So text in the
 // very layout that encoding/json writes is read directly, and any other is left to that package.
-func ParseSummary(text string) (*Summary, error) {
-	r := summaryReader{rest: text}
+//
+// Unless wanted is nil, the series of other tests may be left out.
+func ParseSummary(text string, wanted map[string]bool) (*Summary, error) {
+	r := summaryReader{rest: text, wanted: wanted}
 	if s := r.summary(); !r.failed && r.rest == "" {
 		return s, nil
 	}
@@ -22,11 +24,12 @@ func ParseSummary(text string) (*Summary, error) {
 // summaryReader consumes JSON from the left. After a failure, what it returns is meaningless.
 type summaryReader struct {
 	rest   string
+	wanted map[string]bool
 	failed bool
 }
 
 func (r *summaryReader) summary() *Summary {
-	s := &Summary{Series: make([]Series, 0, strings.Count(r.rest, `"count":`))}
+	s := &Summary{Series: make([]Series, 0, len(r.wanted))}
 	r.expect(`{"columns":{"test":`)
 	s.Columns.Test = uint32(r.unsigned(32))
 	r.expect(`,"value":`)
@@ -37,7 +40,11 @@ func (r *summaryReader) summary() *Summary {
 
 	r.expect(`},"series":[`)
 	for more := true; more && !r.failed; more = r.accept(",") {
-		s.Series = append(s.Series, r.series())
+		if key := r.key(); r.wanted == nil || r.wanted[key.Test] {
+			s.Series = append(s.Series, r.series(key))
+		} else {
+			r.skipNumbers()
+		}
 	}
 	r.expect("]")
 	s.Overflow = r.accept(`,"overflow":true`)
@@ -45,12 +52,25 @@ func (r *summaryReader) summary() *Summary {
 	return s
 }
 
-func (r *summaryReader) series() (s Series) {
+// key reads the beginning of a series.
+func (r *summaryReader) key() (k Key) {
 	r.expect(`{"test":`)
-	s.Test = r.text()
+	k.Test = r.text()
 	if r.accept(`,"unit":`) {
-		s.Unit = r.text()
+		k.Unit = r.text()
 	}
+	return k
+}
+
+// skipNumbers passes over the rest of a series, which has no text that could hold a brace.
+func (r *summaryReader) skipNumbers() {
+	r.rest = r.rest[max(strings.IndexByte(r.rest, '}'), 0):]
+	r.expect("}")
+}
+
+// series reads the rest of a series.
+func (r *summaryReader) series(k Key) Series {
+	s := Series{Key: k}
 	r.expect(`,"count":`)
 	s.Count = int64(r.unsigned(63))
 

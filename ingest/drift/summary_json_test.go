@@ -3,6 +3,7 @@ package drift
 import (
 	"encoding/json"
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -33,7 +34,7 @@ func TestParseSummaryAgreesWithEncodingJSON(t *testing.T) {
 		}
 
 		for _, encoded := range [][]byte{compact, indented} {
-			if got, err := ParseSummary(string(encoded)); err != nil || !cmp.Equal(got, want) {
+			if got, err := ParseSummary(string(encoded), nil); err != nil || !cmp.Equal(got, want) {
 				t.Fatalf("%s: %+v, %v", encoded, got, err)
 			}
 		}
@@ -41,8 +42,16 @@ func TestParseSummaryAgreesWithEncodingJSON(t *testing.T) {
 		if r.summary(); r.failed && len(s.Series) > 0 {
 			t.Fatalf("%s is not read directly", compact)
 		}
+		if len(want.Series) > 0 {
+			test := rapid.SampledFrom(want.Series).Draw(t, "wanted").Test
+			want.Series = slices.DeleteFunc(want.Series, func(s Series) bool { return s.Test != test })
+			got, err := ParseSummary(string(compact), map[string]bool{test: true})
+			if err != nil || !cmp.Equal(got, want) {
+				t.Fatalf("%q of %s: %+v, %v", test, compact, got, err)
+			}
+		}
 		cut := compact[:rapid.IntRange(0, len(compact)-1).Draw(t, "cut")]
-		if _, err := ParseSummary(string(cut)); err == nil {
+		if _, err := ParseSummary(string(cut), nil); err == nil {
 			t.Fatalf("%s is accepted", cut)
 		}
 	})

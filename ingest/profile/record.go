@@ -92,18 +92,21 @@ func (rs Records) latestFile(
 	ofStatement := stored.StatementOptions()
 
 	// The catalog lists the latest commit first, so a rewritten delivery comes before files that were sent after it.
-	// The search may end only when it has met enough deliveries that were never rewritten.
-	unchanged := 0
+	// But whatever follows a file in its first version, live or not, was sent before it. The search relies on several
+	// such files, since one may have been held and so committed long after it was sent.
+	proofs := 0
 	for d := range snap.DeliveriesOf(table, source) {
 		isFile := d.Amends.IsZero() && d.Options != ofStatement && d.RecordsIn > 0 && !d.KeepsDeletions()
-		if d.Removed != 0 || !isFile {
+		if !isFile {
 			continue
 		}
-		files = append(files, new(*d))
-		if d.Changed.IsZero() {
-			unchanged++
+		if d.Removed == 0 {
+			files = append(files, new(*d))
 		}
-		if unchanged == maxTries {
+		if d.Changed.IsZero() && countLoadedSince(files, d.LoadedAt) >= maxTries {
+			proofs++
+		}
+		if proofs == maxTries {
 			break
 		}
 	}
@@ -117,6 +120,15 @@ func (rs Records) latestFile(
 		failure = err
 	}
 	return nil, nil, failure
+}
+
+func countLoadedSince(files []*catalog.Delivery, micros int64) (n int) {
+	for _, d := range files {
+		if d.LoadedAt >= micros {
+			n++
+		}
+	}
+	return n
 }
 
 // putDocument stores a document, or deletes it if its body is empty.

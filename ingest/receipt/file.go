@@ -33,14 +33,15 @@ func decodeReceipt(text string) (*Receipt, error) {
 	return r, json.NewDecoder(strings.NewReader(text)).Decode(r)
 }
 
-// Tests returns the summary of tests in a delivery's receipt file, or nil if it has none.
-func (rd Reader) Tests(ctx context.Context, d *catalog.Delivery) (*drift.Summary, error) {
+// Tests returns the summary of tests in a delivery's receipt file, or nil if it has none. Unless wanted is nil, it
+// may leave out the other tests.
+func (rd Reader) Tests(ctx context.Context, d *catalog.Delivery, wanted map[string]bool) (*drift.Summary, error) {
 	text, err := rd.readText(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 	if _, tests, found := cutTests(text); found {
-		if s, err := drift.ParseSummary(tests); err == nil {
+		if s, err := drift.ParseSummary(tests, wanted); err == nil {
 			return s, nil
 		}
 	}

@@ -50,7 +50,7 @@ func (f *File) SeemsExchanged() bool {
 // unitFollowsPatient needs no other source, and so also works for one with test codes of its own.
 func (p *pairs) unitFollowsPatient() bool {
 	return p.rows >= manyCodes && 4*p.tests.otherUnits > p.rows && 20*p.patients.otherUnits < p.rows &&
-		len(p.patients.rows) > 1 && len(p.patients.rows) < len(p.tests.rows)
+		len(p.patients.values) > 1 && len(p.patients.values) < len(p.tests.values)
 }
 
 // patientsAreAmong reports whether most rows have a known test as their patient, and few as their test. Both can be so

@@ -13,9 +13,13 @@ type pairs struct {
 
 // valueUnits counts the values of a column, and how well each predicts the unit of its row.
 type valueUnits struct {
-	rows       map[string]int
-	firstUnit  map[string]string
+	values     map[string]*valueRows
 	otherUnits int // rows whose unit differs from the first one of their value
+}
+
+type valueRows struct {
+	rows      int
+	firstUnit string
 }
 
 // The sample has the first rows of a file, and then every so many, since a file may be sorted by patient or test.
@@ -27,11 +31,14 @@ const (
 
 // addPairs samples a batch whose first row has the index r.rows.
 func (r *Roles) addPairs(b *batch.Batch) {
-	cell := func(ordinal, row int) string {
-		if ordinal < 0 || b.Cols[ordinal].IsNull(row) {
-			return ""
+	cell := func(ordinal, row int) []byte {
+		switch {
+		case ordinal < 0 || b.Cols[ordinal].IsNull(row):
+			return nil
+		case b.Cols[ordinal].Type.IsText():
+			return b.Cols[ordinal].Bytes(row)
 		}
-		return b.Cols[ordinal].Value(row).String()
+		return []byte(b.Cols[ordinal].Value(row).String())
 	}
 	p := &r.pairs
 	for row := 0; row < b.Len && p.rows < pairsMaxRows && r.patient >= 0; row++ {
@@ -44,29 +51,34 @@ func (r *Roles) addPairs(b *batch.Batch) {
 	}
 }
 
-func (v *valueUnits) add(value, unit string) {
+func (v *valueUnits) add(value, unit []byte) {
 	const maxBytes = 200
-	if value == "" || len(value)+len(unit) > maxBytes {
+	if len(value) == 0 || len(value)+len(unit) > maxBytes {
 		return
 	}
-	if v.rows == nil {
-		v.rows, v.firstUnit = map[string]int{}, map[string]string{}
+	if v.values == nil {
+		v.values = map[string]*valueRows{}
 	}
-	v.rows[value]++
+	seen := v.values[string(value)]
+	if seen == nil {
+		seen = &valueRows{}
+		v.values[string(value)] = seen
+	}
+	seen.rows++
 
-	switch first := v.firstUnit[value]; {
-	case first == "":
-		v.firstUnit[value] = unit
-	case unit != "" && unit != first:
+	switch {
+	case seen.firstUnit == "":
+		seen.firstUnit = string(unit)
+	case len(unit) > 0 && string(unit) != seen.firstUnit:
 		v.otherUnits++
 	}
 }
 
 // rowsAmong counts the sampled rows that have one of some values.
 func (v *valueUnits) rowsAmong(values map[string]bool) (n int) {
-	for value, rows := range v.rows {
+	for value, seen := range v.values {
 		if values[value] {
-			n += rows
+			n += seen.rows
 		}
 	}
 	return n
@@ -74,8 +86,8 @@ func (v *valueUnits) rowsAmong(values map[string]bool) (n int) {
 
 // rowsPerPatient returns how many rows a patient has on average, or 1 if that is unknown.
 func (r *Roles) rowsPerPatient() float64 {
-	if r == nil || len(r.pairs.patients.rows) == 0 {
+	if r == nil || len(r.pairs.patients.values) == 0 {
 		return 1
 	}
-	return float64(r.pairs.rows) / float64(len(r.pairs.patients.rows))
+	return float64(r.pairs.rows) / float64(len(r.pairs.patients.values))
 }

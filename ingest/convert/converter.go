@@ -63,6 +63,7 @@ func NewConverter(p *Plan, shared *Dictionaries, watch *Watch) *Converter {
 		plan:    p,
 		coders:  make([]coder, len(p.Types)),
 		readers: make([]cellReader, len(p.Types)),
+		backoff: 1, // a small file would end before the search has paid
 		watch:   watch,
 	}
 	for j := range c.coders {

@@ -31,11 +31,12 @@ type Dictionaries struct {
 func NewDictionaries(p *Plan, off bool) *Dictionaries {
 	d := &Dictionaries{columns: make([]dictionary, len(p.Types))}
 	for j, t := range p.Types {
+		isUnique := len(p.Key) == 1 && p.Key[0] == j
 		d.columns[j] = dictionary{
 			all:    d,
 			typ:    t,
 			family: batch.NewFamily(),
-			closed: off || t.Class() == schema.ClassInt128,
+			closed: off || isUnique || t.Class() == schema.ClassInt128,
 		}
 	}
 	return d

@@ -95,12 +95,17 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 		n.rest = allRows(n.rest, len(rows))
 	}
 
+	// The results of a sample follow each other, and repeat its numbers and times.
+	var previous csvscan.Field
+	var info cellInfo
 	for _, i := range n.rest {
 		switch cell := ch.Bytes(cells[i]); {
 		case len(cell) == 0 || n.rules.isNull(cell):
 			e.nulls++
 		default:
-			info := n.lookup(&k, n.caches[field], ch.Data, cells[i])
+			if f := cells[i]; f.Key() != previous.Key() || !bytes.Equal(cell, ch.Bytes(previous)) {
+				previous, info = f, n.lookup(&k, n.caches[field], ch.Data, f)
+			}
 			e.Bare = e.Bare || info.classes.has(classNumber) && !n.inQuotes(ch.Data, cells[i])
 			e.add(info, cell, ch.Records[rows[i].record].Line)
 		}

@@ -46,13 +46,24 @@ type Scanner struct {
 
 // New returns a Scanner over r. limit is the record limit, 0 for DefaultRecordLimit.
 func New(r io.Reader, d Dialect, limit int) *Scanner {
+	s := new(Scanner)
+	s.Restart(r, d, limit)
+	return s
+}
+
+// Restart makes s what New returns, but keeps its memory.
+func (s *Scanner) Restart(r io.Reader, d Dialect, limit int) {
 	if limit <= 0 {
 		limit = DefaultRecordLimit
 	}
 	if d.Escape == 0 {
 		d.Escape = d.Quote
 	}
-	return &Scanner{r: r, dialect: d, limit: limit, target: minChunkBytes, line: 1, maxRecords: MaxRecords}
+	*s = Scanner{
+		r: r, dialect: d, limit: limit, target: minChunkBytes, line: 1, maxRecords: MaxRecords,
+		tail: s.tail[:0], index: index{ends: s.index.ends, quotes: s.index.quotes, lines: s.index.lines},
+		stretch: s.stretch,
+	}
 }
 
 // Reset switches to r, which holds complete records of the same dialect, starting at the given offset and line of a

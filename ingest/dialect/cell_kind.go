@@ -37,18 +37,33 @@ func kindOf(cell string) cellKind {
 		return kindWord
 	}
 
-	digits := strings.TrimLeft(cell, "<>=≤≥+-−., ")
+	digits := cell
+	if !isDigit(rune(cell[0])) {
+		digits = strings.TrimLeft(cell, "<>=≤≥+-−., ")
+	}
 	switch numeric := isDigit(rune(digits[0])); {
 	case numeric && digits == cell && consistsOf(digits, "0123456789-/.:+ TZUCAPM") && hasDateSeparators(digits):
 		return kindDate
 	case numeric && (consistsOf(digits, "0123456789.,' eE+-%") || consistsOf(digits, "0123456789.,’\u00a0\u202f")):
 		return kindNumber
-	case len(cell) >= len("1-Jan-25") && isDigit(rune(cell[len(cell)-1])) && spelledDate.MatchString(cell):
+	case isSpelledDate(cell):
 		return kindDate
 	case strings.Contains(cell, " "):
 		return kindWord
 	}
 	return kindCode
+}
+
+// isSpelledDate spares most cells the regular expression.
+func isSpelledDate(cell string) bool {
+	if len(cell) < len("1-Jan-25") || !isDigit(rune(cell[len(cell)-1])) {
+		return false
+	}
+	mayBeDate := strings.Contains(cell, " ") // after the month
+	if isDigit(rune(cell[0])) {
+		mayBeDate = strings.ContainsAny(cell[1:3], "-. ") // after the day
+	}
+	return mayBeDate && spelledDate.MatchString(cell)
 }
 
 // hasDateSeparators distinguishes 2025-03 and 17.03.2025 from 2.5- and 1.234.567.

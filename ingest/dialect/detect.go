@@ -3,6 +3,7 @@ package dialect
 import (
 	"fmt"
 	"math"
+	"sync"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/errs"
@@ -86,10 +87,18 @@ type detector struct {
 	head     []byte // without the lines skipped so far
 	whole    bool
 	baseLine int64 // lines skipped so far
-	chunk    csvscan.Chunk
+	*scanMemory
 
 	lowestRow record // of a joined header, as it was written
 }
+
+// scanMemory serves one scan of the head after another, and then the next file.
+type scanMemory struct {
+	scanner csvscan.Scanner
+	chunk   csvscan.Chunk
+}
+
+var scanMemories = sync.Pool{New: func() any { return new(scanMemory) }}
 
 // detectLayout finds the table in the head of a file. Declared options narrow each choice.
 func detectLayout(head []byte, whole bool, cfg *Config) (*layout, error) {
@@ -103,8 +112,9 @@ func detectLayout(head []byte, whole bool, cfg *Config) (*layout, error) {
 	}
 	g := &detector{
 		layout: &layout{}, cfg: cfg, opts: &opts, table: cfg.Table, limits: cfg.Limits.WithDefaults(),
-		head: head, whole: whole,
+		head: head, whole: whole, scanMemory: scanMemories.Get().(*scanMemory),
 	}
+	defer scanMemories.Put(g.scanMemory)
 
 	announced := sepLine(head)
 	if announced != "" && g.opts.Skip == "" {

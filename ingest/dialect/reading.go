@@ -71,7 +71,7 @@ func (g *detector) read(d Dialect) *reading {
 func (g *detector) scan(d *Dialect) iter.Seq2[*csvscan.Chunk, *csvscan.Record] {
 	return func(yield func(*csvscan.Chunk, *csvscan.Record) bool) {
 		ch := &g.chunk
-		for s := csvscan.New(headReader(g.head, g.whole), d.CSV(), g.limits.LineBytes); s.Next(ch) == nil; {
+		for s := g.restartScanner(d.CSV()); s.Next(ch) == nil; {
 			for i := range ch.Records {
 				if !yield(ch, &ch.Records[i]) {
 					return
@@ -79,6 +79,11 @@ func (g *detector) scan(d *Dialect) iter.Seq2[*csvscan.Chunk, *csvscan.Record] {
 			}
 		}
 	}
+}
+
+func (g *detector) restartScanner(d csvscan.Dialect) *csvscan.Scanner {
+	g.scanner.Restart(headReader(g.head, g.whole), d, g.limits.LineBytes)
+	return &g.scanner
 }
 
 func (r *reading) observe(ch *csvscan.Chunk, rec *csvscan.Record, line int64) {
@@ -131,14 +136,17 @@ func (r *reading) pickWidth() {
 
 func (g *detector) fillSample(r *reading) {
 	usual, total, end := 0, 0, int64(0)
+	var lineAfter int64 // the previous record
+	r.sample = make([]record, 0, min(r.records, sampleRecords+maxHeaderRows))
 	escape := r.dialect.CSV().Escape
 	for ch, rec := range g.scan(&r.dialect) {
 		next := copyRecord(ch, rec, escape)
 		next.line += g.baseLine
 		next.row = next.line
 		if n := len(r.sample); n > 0 {
-			next.row = r.sample[n-1].row + 1 + next.line - r.sample[n-1].nextLine()
+			next.row = r.sample[n-1].row + 1 + next.line - lineAfter
 		}
+		lineAfter = next.line + csvscan.Lines(ch.Raw(rec))
 		next.afterGap = len(r.sample) > 0 && (rec.Offset > end || r.sample[len(r.sample)-1].blank())
 		r.sample, end = append(r.sample, next), rec.Offset+rec.Span
 

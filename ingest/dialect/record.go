@@ -3,6 +3,7 @@ package dialect
 import (
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 )
@@ -30,13 +31,29 @@ func newRecord(cells []string) record {
 }
 
 func copyRecord(ch *csvscan.Chunk, rec *csvscan.Record, escape byte) record {
-	r := record{}
+	r, raw := record{}, string(ch.Raw(rec))
 	if rec.Fault == csvscan.NoFault {
-		r = newRecord(cells(ch, rec, escape))
+		r = newRecord(cellsWithin(raw, ch, rec, escape))
 		r.quoted = ch.Row(rec)[0].Quoted()
 	}
-	r.line, r.raw = rec.Line, string(ch.Raw(rec))
+	r.line, r.raw = rec.Line, raw
 	return r
+}
+
+// cellsWithin is cells, but cuts them from a copy of the record's text if it can.
+func cellsWithin(raw string, ch *csvscan.Chunk, rec *csvscan.Record, escape byte) []string {
+	out := make([]string, 0, rec.Fields)
+	for _, f := range ch.Row(rec) {
+		if f.Escaped() || f.Start < rec.Start || f.End() > rec.End {
+			return cells(ch, rec, escape)
+		}
+		cell := raw[f.Start-rec.Start : f.End()-rec.Start]
+		if !utf8.ValidString(cell) {
+			return cells(ch, rec, escape)
+		}
+		out = append(out, cell)
+	}
+	return out
 }
 
 func (r record) faulty() bool    { return r.cells == nil }

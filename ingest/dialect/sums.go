@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/assaydb/assay/ingest/csvscan"
 )
 
 // A label alone does not tell a total from a record:
@@ -68,7 +66,7 @@ func (g *detector) weighLastRecord() {
 // lastRecord returns the last record of the head that is not blank.
 func (g *detector) lastRecord() (x record) {
 	d, ch := g.dialect.CSV(), &g.chunk
-	for s := csvscan.New(headReader(g.head, g.whole), d, g.limits.LineBytes); s.Next(ch) == nil; {
+	for s := g.restartScanner(d); s.Next(ch) == nil; {
 		for _, rec := range slices.Backward(ch.Records) {
 			if !isBlank(ch, &rec, true) {
 				x = copyRecord(ch, &rec, d.Escape)

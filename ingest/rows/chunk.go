@@ -1,6 +1,8 @@
 package rows
 
 import (
+	"sync"
+
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/dialect"
@@ -16,6 +18,27 @@ type Chunk struct {
 	regular bool          // see dialect.Normalizer.Regular
 	ready   chan struct{} // closed once Result or err is set
 	err     error         // of a converter that has panicked
+}
+
+// spareChunks has the chunks of closed Readers. A small file fills each chunk only once.
+var spareChunks = sync.Pool{New: func() any { return new(Chunk) }}
+
+// maxSpareBytes is exceeded only by the chunk of a very long record.
+const maxSpareBytes = 1 << 20
+
+func orNewChunk(c *Chunk) *Chunk {
+	if c == nil {
+		return spareChunks.Get().(*Chunk)
+	}
+	return c
+}
+
+// recycle keeps the memory of the scanned text. A Result may have been retained.
+func (c *Chunk) recycle() {
+	if cap(c.Data) <= maxSpareBytes {
+		clear(c.Data) // so that a caller who has kept a cell fails every test, and not by chance
+		spareChunks.Put(&Chunk{Chunk: csvscan.Chunk{Data: c.Data[:0], Fields: c.Fields[:0], Records: c.Records[:0]}})
+	}
 }
 
 func (c *Chunk) countRemoved(r dialect.Removed) {

@@ -94,7 +94,7 @@ func newReader(file *dialect.File) *Reader {
 		ordered: make(chan *Chunk, n), work: make(chan *Chunk, n), free: make(chan *Chunk, n),
 	}
 	for range n {
-		r.free <- &Chunk{}
+		r.free <- nil // see acquire
 	}
 	return r
 }
@@ -188,4 +188,12 @@ func (r *Reader) Close() {
 	for range r.ordered {
 	}
 	r.group.Wait()
+
+	// Only a CSV scanner is known to leave a chunk's memory to the chunk alone.
+	isPlainCSV := r.file.Dialect.Format == "" && r.wide == nil && r.part == nil
+	for isPlainCSV && len(r.free) > 0 {
+		if c := <-r.free; c != nil {
+			c.recycle()
+		}
+	}
 }

@@ -42,6 +42,7 @@ func (r *Reader) scanChunks(ctx context.Context) (pending []*Chunk, err error) {
 			return nil, context.Cause(ctx)
 		}
 		if err := r.file.Scanner.Next(&c.Chunk); err != nil {
+			r.release(c)
 			return pending, err
 		}
 
@@ -82,16 +83,16 @@ func (r *Reader) acquire(ctx context.Context, pending int) *Chunk {
 	if pending > 1 {
 		select {
 		case c := <-r.free:
-			return c
+			return orNewChunk(c)
 		default:
-			return &Chunk{}
+			return orNewChunk(nil)
 		}
 	}
 	select {
 	case <-ctx.Done():
 		return nil
 	case c := <-r.free:
-		return c
+		return orNewChunk(c)
 	}
 }
 

@@ -83,7 +83,7 @@ func (c *conversion) warnOfRepeats(ctx context.Context, snap *catalog.Snapshot, 
 }
 
 func (c *conversion) warnOfRenumbered(ctx context.Context, req supersede.Request, r *Receipt) {
-	n, err := c.repeats.Renumbered(ctx, req, c.ld.columnsOfResult(c.target))
+	n, err := c.repeats.Renumbered(ctx, req, c.ld.columnsOfResult(c.target), c.keys.Known)
 	if err != nil {
 		c.ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", c.ld.id, "error", err)
 	}

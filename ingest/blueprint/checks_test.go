@@ -1,6 +1,7 @@
 package blueprint_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,6 +45,23 @@ func TestLaterFileIsChecked(t *testing.T) {
 			p.send(month(1), january, "")
 			p.send(file, february, warning)
 		})
+	}
+}
+
+// The amendments lie on other days than the renumbered results, and on the same one.
+func TestAmendmentsDoNotHideRenumberedResults(t *testing.T) {
+	amended := month(1, "^(res|001(0[2-9]|1|2[0-7])).*\n", "", ";K;4,", ";K;3,")
+	renumbered := month(1, "^001281", "009281", "^(res|001).*\n", "")
+	for warning, file := range map[string]string{
+		"": month(2) + amended,
+		"1 result of the source's other files under a new key": month(2) + renumbered +
+			regexp.MustCompile("(?m)^001281.*\n").ReplaceAllString(amended, ""),
+	} {
+		p := setUp(t, month(1))
+		p.send(month(1), january, "")
+		if r := p.send(file, february, warning); r.Results.Amended != 2 {
+			t.Errorf("%+v", r.Results)
+		}
 	}
 }
 

@@ -116,6 +116,9 @@ type Comparison struct {
 	Outranked   int64             // lines whose result was deleted in a later file that has left
 	OutrankedBy *catalog.Delivery // which keeps such a deletion
 
+	// Known has the indexes, among the rows of the file, of up to maxKnown rows whose key counts in a staying delivery.
+	Known []int64
+
 	req        Request
 	inputs     []*input // by position
 	rows       int64    // of all inputs

@@ -4,6 +4,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// maxKnown bounds Comparison.Known.
+const maxKnown = 1 << 14
+
 // count classifies a file's last line with a key.
 func (c *Comparison) count(versions []version) {
 	line := find(versions, func(v *version) bool { return v.role == arriving })
@@ -13,6 +16,9 @@ func (c *Comparison) count(versions []version) {
 	}
 	before := find(versions, func(v *version) bool { return v.role != arriving && v.shelf != schema.Overruled })
 	stays := find(versions, func(v *version) bool { return v.role == staying && v.ruled != schema.Overruled })
+	if stays != nil && stays.shelf == schema.Current && len(c.Known) < maxKnown {
+		c.Known = append(c.Known, line.position-line.first)
+	}
 	isLate := stays != nil && stays.rank > line.rank
 	if isLate && stays.delivery.KeepsDeletions() {
 		c.Outranked++

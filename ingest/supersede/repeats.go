@@ -25,10 +25,19 @@ type Sample struct {
 	names   []int // the columns that may be a part of a key, the likeliest first
 	numbers int   // how many of those come first because they number results or samples
 
-	rows    []sampledRow
-	last    *batch.Batch
-	outside int
-	days    spans
+	rows      []sampledRow
+	origins   []origin // of the rows
+	added     int64    // rows of the file so far
+	last      *batch.Batch
+	lastIndex int64 // of the first row of last
+	outside   int
+	days      spans
+}
+
+// origin says where a sampled row comes from.
+type origin struct {
+	index int64 // among the rows of the file
+	day   int64 // unless the row has no date
 }
 
 // sampledRow has the hash of each cell, by ordinal, or 0 for NULL.
@@ -93,33 +102,42 @@ func (s *Sample) Add(b *batch.Batch, hasOutside bool) {
 	}
 	row, end := 0, max(b.Len-lastRows, 0)
 	for ; row < b.Len && len(s.rows) < sampleRows; row++ {
-		s.take(b, row)
+		s.take(b, row, s.added)
 	}
 	for ; row < end && hasOutside && s.date >= 0 && s.outside < sampleRows; row++ {
 		if day := dayAt(b.Cols[s.date], row); !b.Cols[s.date].IsNull(row) && (day < s.period[0] || day >= s.period[1]) {
-			s.take(b, row)
+			s.take(b, row, s.added)
 			s.outside++
 		}
 	}
 
 	if row = max(row, end); row < b.Len {
-		s.last = &batch.Batch{Len: b.Len - row}
+		s.last, s.lastIndex = &batch.Batch{Len: b.Len - row}, s.added+int64(row)
 		for _, v := range b.Slice(row, b.Len).Cols {
 			copied := batch.NewBuilder(v.Type, v.Len)
 			copied.Append(v, nil)
 			s.last.Cols = append(s.last.Cols, copied.Finish())
 		}
 	}
+	s.added += int64(b.Len)
 }
 
-func (s *Sample) take(b *batch.Batch, row int) {
-	cells := make(sampledRow, len(b.Cols))
+// take samples a row of a batch that begins at the index first.
+func (s *Sample) take(b *batch.Batch, row int, first int64) {
+	cells, from := make(sampledRow, len(b.Cols)), origin{index: first + int64(row)}
 	cells.fill(b.Cols, s.columns, row)
-	s.rows = append(s.rows, cells)
-	if s.date >= 0 && cells[s.date] != 0 {
-		if day := dayAt(b.Cols[s.date], row); !s.days.covers(span{day, day + 1}) {
-			s.days = s.days.with(span{day, day + 1})
-		}
+	if s.isDated(cells) {
+		from.day = dayAt(b.Cols[s.date], row)
+		s.addDay(from.day)
+	}
+	s.rows, s.origins = append(s.rows, cells), append(s.origins, from)
+}
+
+func (s *Sample) isDated(r sampledRow) bool { return s.date >= 0 && r[s.date] != 0 }
+
+func (s *Sample) addDay(day int64) {
+	if !s.days.covers(span{day, day + 1}) {
+		s.days = s.days.with(span{day, day + 1})
 	}
 }
 
@@ -200,15 +218,37 @@ func (s *Sample) Repeats(ctx context.Context, req Request) (rows int, key []stri
 
 func (s *Sample) takeLast() {
 	for row := 0; s.last != nil && row < s.last.Len; row++ {
-		s.take(s.last, row)
+		s.take(s.last, row, s.lastIndex)
 	}
 	s.last = nil
 }
 
 // Renumbered counts the sampled rows with a new key whose result, in the given columns, is stored under a key that the
 // sample lacks. A test that was run twice has both keys in the file, as has a result that is withdrawn and reissued.
-func (s *Sample) Renumbered(ctx context.Context, req Request, result []int) (rows int, _ error) {
+// known is Comparison.Known.
+func (s *Sample) Renumbered(ctx context.Context, req Request, result []int, known []int64) (rows int, _ error) {
 	s.takeLast()
+	known = slices.Sorted(slices.Values(known))
+	mayBeNew := func(row int) bool {
+		_, isKnown := slices.BinarySearch(known, s.origins[row].index)
+		return !isKnown
+	}
+
+	// A new row can only repeat a result of its own day. So a file that reaches into the month before only to amend it
+	// reads none of that month's rows.
+	if slices.Contains(result, s.date) {
+		s.days = nil
+		for row, r := range s.rows {
+			if s.isDated(r) && mayBeNew(row) {
+				s.addDay(s.origins[row].day)
+			}
+		}
+	}
+	segments := s.overlapping(req)
+	if len(segments) == 0 {
+		return 0, nil
+	}
+
 	key := s.table.KeyOrdinals()
 	key = slices.DeleteFunc(key, func(at int) bool { return !slices.Contains(s.columns, at) })
 	isStored, isElsewhere := map[uint64]bool{}, map[uint64]bool{} // by the sampled keys and results
@@ -220,7 +260,7 @@ func (s *Sample) Renumbered(ctx context.Context, req Request, result []int) (row
 	}
 
 	stored := make(sampledRow, len(s.table.Columns))
-	err := s.eachStored(ctx, req, s.overlapping(req), slices.Concat(key, result), func(b *cursor, row int) {
+	err := s.eachStored(ctx, req, segments, slices.Concat(key, result), func(b *cursor, row int) {
 		stored.fill(b.columns, key, row)
 		if _, sampled := isStored[stored.hash(key)]; sampled {
 			isStored[stored.hash(key)] = true
@@ -233,8 +273,8 @@ func (s *Sample) Renumbered(ctx context.Context, req Request, result []int) (row
 			isElsewhere[stored.hash(result)] = true
 		}
 	})
-	for _, r := range s.rows {
-		if isElsewhere[r.hash(result)] && !isStored[r.hash(key)] {
+	for row, r := range s.rows {
+		if isElsewhere[r.hash(result)] && !isStored[r.hash(key)] && mayBeNew(row) {
 			rows++
 		}
 	}

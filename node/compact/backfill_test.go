@@ -80,6 +80,23 @@ func TestPastYearsAreMergedOnceWithinRetention(t *testing.T) {
 	}
 }
 
+func TestAMonthIsMergedOnlyAfterItsAmendments(t *testing.T) {
+	r, c, pass := newPlatform(t)
+	const months, rows = 13, 1100 // too small to be spared as rewritten
+	for month := range months {
+		r.loadMonth("H1", month, rows)
+		pass()
+		for seg := range r.log.Snapshot().Segments(r.table().ID) {
+			if seg.HasRetiredRows() {
+				t.Fatalf("month %d has amended a merged segment", month)
+			}
+		}
+	}
+	if c.Stats().Jobs == 0 {
+		t.Error("nothing was merged")
+	}
+}
+
 func TestRewrittenGroupsWaitForRetention(t *testing.T) {
 	stale := catalog.SegmentGroup{
 		Compaction: true, Stale: 1, Rewritten: true, Live: catalog.GroupSize{Segments: 1, Rows: 40_000, Bytes: 1 << 20},

@@ -256,6 +256,9 @@ func (r *pass) choose(snap *catalog.Snapshot, table uint32, groups []catalog.Seg
 	groups = slices.DeleteFunc(groups, func(g catalog.SegmentGroup) bool {
 		return g.Cold && g.Stale == 0 && !g.HasPurged
 	})
+	if r.background {
+		groups = withoutNextAmended(snap, table, groups)
+	}
 	return r.cfg.Policy.Choose(groups, !r.background)
 }
 

@@ -18,6 +18,7 @@
 //
 // Replaced files stay until retention expires. A group that was itself written from such files, by a compaction or as a
 // later version of a delivery, is therefore left alone until they are gone, or until a tier has sixteen of its kind.
+// The latest file of a source that amends its results waits for the next one.
 // Where sources are merged apart, a pass looks only at those that have changed (scope.go); an hourly one looks at all.
 //
 // [Compactor.Run] uses one goroutine, Table may be called from any, and one job runs at a time. In a cluster each node

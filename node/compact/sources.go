@@ -1,9 +1,11 @@
 package compact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // minSourceRows is the size from which a source keeps its own segments in a partition. It is low because merging cannot
@@ -60,4 +62,36 @@ func splitSmall(groups []catalog.SegmentGroup) (sets [][]catalog.SegmentGroup) {
 		}
 	}
 	return append(sets, open[first:])
+}
+
+// withoutNextAmended leaves out the latest file of a source if that has amended an earlier one. The next file will
+// probably amend it in turn, and would have to read the merged segment, which would then be rewritten too.
+func withoutNextAmended(snap *catalog.Snapshot, table uint32, groups []catalog.SegmentGroup) []catalog.SegmentGroup {
+	var source string
+	for _, g := range groups {
+		if len(g.Sources) > 1 || len(g.Sources) == 1 && source != "" && g.Sources[0] != source {
+			return groups // small sources, which must not each keep a segment
+		}
+		if len(g.Sources) == 1 {
+			source = g.Sources[0]
+		}
+	}
+
+	// A file and the versions that it has moved rows in share one commit.
+	var commit uint64
+	var latest schema.ID
+	amends := false
+	for d := range snap.DeliveriesOf(table, source) {
+		if commit = cmp.Or(commit, d.Added); d.Added != commit {
+			break
+		}
+		if d.Moved {
+			amends = true
+		} else {
+			latest = d.ID
+		}
+	}
+	return slices.DeleteFunc(groups, func(g catalog.SegmentGroup) bool {
+		return amends && g.Entry == latest && g.Stale == 0 && !g.HasPurged
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -146,6 +147,8 @@ func serveNode(
 		adminCtx, stop := context.WithCancel(context.Background())
 		defer stop()
 		go func() { failed <- srv.ServeAdmin(adminCtx, admin) }()
+	} else {
+		runtime.MemProfileRate = 0 // nobody could fetch the profile, whose samples take a hundredth of a load's time
 	}
 	scheme := "http://"
 	if tlsConfig != nil {

@@ -34,8 +34,10 @@ func propose(t *testing.T, sample string) *blueprint.Blueprint {
 
 func setUp(t *testing.T, sample string) *platform { return setUpAs(t, propose(t, sample)) }
 
-func setUpAs(t *testing.T, b *blueprint.Blueprint) *platform {
-	p := &platform{ingesttest.New(t), t}
+func setUpAs(t *testing.T, b *blueprint.Blueprint) *platform { return setUpAt(t, ingesttest.New(t), b) }
+
+func setUpAt(t *testing.T, site *ingesttest.Site, b *blueprint.Blueprint) *platform {
+	p := &platform{site, t}
 	if err := b.Resolve(); err != nil {
 		t.Fatal(err)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storagetest"
+	"github.com/assaydb/assay/storage/vfs"
 )
 
 // Site is a Loader over a real store in a temporary directory, and an unreplicated catalog with the table "labs".
@@ -43,7 +44,13 @@ const Header = "id,patient,value\n"
 // New returns a Site. key names the columns of the table's primary key, if it has one.
 func New(t testing.TB, key ...string) *Site {
 	t.Helper()
-	s := &Site{t: t, Log: catalogtest.New(), Store: Must(storage.Open(storage.Config{Dir: t.TempDir()}))}
+	return NewOn(t, vfs.OS{}, key...)
+}
+
+// NewOn is New with a file system for the store.
+func NewOn(t testing.TB, fs vfs.FS, key ...string) *Site {
+	t.Helper()
+	s := &Site{t: t, Log: catalogtest.New(), Store: Must(storage.Open(storage.Config{Dir: t.TempDir(), FS: fs}))}
 	t.Cleanup(func() { _ = s.Store.Close(context.Background()) })
 	s.Loader = Must(ingest.New(ingest.Config{Store: s.Store, Catalog: hookedLog{s.Log, s}, TempDir: t.TempDir()}))
 

@@ -2,15 +2,13 @@ package ingest
 
 import (
 	"context"
-	"fmt"
 	"io"
-	"math"
-	"os"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/failpoint"
 )
 
@@ -38,10 +36,8 @@ func (ld *load) inspect(ctx context.Context, body io.Reader) (*infer.Evidence, e
 }
 
 // openBody opens the body so that reading it fills the spool.
-func (ld *load) openBody(ctx context.Context, r io.Reader) (_ *dialect.File, err error) {
-	if ld.spool, err = os.CreateTemp(ld.loader.cfg.TempDir, "spool-*"); err != nil {
-		return nil, fmt.Errorf("create spool: %w", err)
-	}
+func (ld *load) openBody(ctx context.Context, r io.Reader) (*dialect.File, error) {
+	ld.spool = tempfile.New(ld.loader.cfg.TempDir)
 	failpoint.Hit("load/spool-made")
 
 	body := source.NewReadAhead(ctx, r, ld.spool)
@@ -58,10 +54,9 @@ func (ld *load) openBody(ctx context.Context, r io.Reader) (_ *dialect.File, err
 // openSpool opens the complete spool for another pass.
 func (ld *load) openSpool(ctx context.Context) (file *dialect.File, err error) {
 	if ld.input.Format == source.Parquet {
-		file, err = dialect.OpenParquet(ctx, ld.spool, ld.input)
+		file, err = dialect.OpenParquet(ctx, ld.spool.Reader(), ld.input)
 	} else {
-		spool := io.NewSectionReader(ld.spool, 0, math.MaxInt64)
-		file, err = dialect.Open(source.NewReadAhead(ctx, spool, io.Discard), ld.input)
+		file, err = dialect.Open(source.NewReadAhead(ctx, ld.spool.Reader(), io.Discard), ld.input)
 	}
 	if err != nil || !ld.wide.begun {
 		return file, err

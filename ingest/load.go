@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
@@ -18,6 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/respell"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
@@ -59,7 +59,7 @@ type load struct {
 	speculation speculation // meaningful in the speculative state only
 
 	body    *unpack.Body
-	spool   *os.File       // created by the first pass of an inferred load
+	spool   *tempfile.File // created by the first pass of an inferred load
 	input   dialect.Config // how to open the body
 	amended *Receipt       // of Request.Amends
 	tableID uint32         // reserved for a new table
@@ -195,23 +195,11 @@ func (ld *load) unpackConfig() (unpack.Config, error) {
 
 func (ld *load) close() {
 	ld.discardSpeculation()
-	if ld.spool != nil && ld.req.part == nil { // that of a part belongs to its survey
-		removeSpool(ld.spool)
+	if ld.req.part == nil { // the spool of a part belongs to its survey
+		ld.spool.Close()
 	}
 	ld.body.Close()
 	ld.loader.tableIDs.Release(ld.tableID)
-}
-
-// largeSpoolBytes is the size from which a receipt does not wait for the kernel to free the spool, at 0.1 s per GB.
-const largeSpoolBytes = 32 << 20
-
-func removeSpool(f *os.File) {
-	os.Remove(f.Name())
-	if info, err := f.Stat(); err == nil && info.Size() >= largeSpoolBytes {
-		go f.Close()
-		return
-	}
-	f.Close()
 }
 
 func (ld *load) run(ctx context.Context) (*Receipt, error) {

@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"math"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -108,7 +108,8 @@ func sniffJSON(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffe
 	if err != nil {
 		return sniffText(ctx, body, cfg) // a read-only container still gets its preview
 	}
-	defer removeSpool(spool)
+	defer os.Remove(spool.Name())
+	defer spool.Close()
 
 	s, file, err := sniffPass(ctx, io.TeeReader(body, spool), cfg)
 	if err != nil || !file.NeedsReexamination() {
@@ -136,11 +137,7 @@ func sniffPass(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffe
 }
 
 func sniffParquet(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, error) {
-	spool, err := os.CreateTemp("", "assay-sniff-")
-	if err != nil {
-		return nil, fmt.Errorf("create spool: %w", err)
-	}
-	defer os.Remove(spool.Name())
+	spool := tempfile.New("")
 	defer spool.Close()
 
 	input := source.NewReadAhead(ctx, body, io.Discard)
@@ -149,7 +146,7 @@ func sniffParquet(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sni
 		return nil, err
 	}
 
-	file, err := dialect.OpenParquet(ctx, spool, cfg)
+	file, err := dialect.OpenParquet(ctx, spool.Reader(), cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +154,7 @@ func sniffParquet(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sni
 	if err != nil {
 		return nil, err
 	}
-	if file, err = dialect.OpenParquet(ctx, spool, cfg); err != nil {
+	if file, err = dialect.OpenParquet(ctx, spool.Reader(), cfg); err != nil {
 		return nil, err
 	}
 	s.Sample = dialect.FirstRows(file.Scanner)

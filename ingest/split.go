@@ -7,12 +7,12 @@ import (
 	"io"
 	"maps"
 	"math"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/audit"
@@ -144,14 +144,12 @@ func (s *splitting) auditRefusal(ctx context.Context, err error) {
 
 // receive makes the upload readable more than once, and lists its tables.
 func (s *splitting) receive(ctx context.Context) (_ *unpack.Listing, release func(), err error) {
-	var spool *os.File
+	spool := tempfile.New(s.loader.cfg.TempDir)
 	release = func() {
 		for _, sv := range s.surveys {
 			sv.close()
 		}
-		if spool != nil {
-			removeSpool(spool)
-		}
+		spool.Close()
 	}
 
 	ld, err := s.newLoad(ctx)
@@ -161,9 +159,6 @@ func (s *splitting) receive(ctx context.Context) (_ *unpack.Listing, release fun
 	if stored, ok := s.req.Body.(*io.SectionReader); ok {
 		s.upload = stored
 	} else {
-		if spool, err = os.CreateTemp(s.loader.cfg.TempDir, "spool-*"); err != nil {
-			return nil, release, fmt.Errorf("create spool: %w", err)
-		}
 		if _, err := io.Copy(spool, s.loader.cfg.Reserve.Reader(s.req.Body)); err != nil {
 			return nil, release, fmt.Errorf("receive the upload: %w", err)
 		}

@@ -5,14 +5,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"io"
-	"math"
-	"os"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -25,13 +23,11 @@ type sharedPasses struct {
 
 	partition     *rows.Partition // by the index of each part's first group
 	partitionedAs [sha256.Size]byte
-	spool         *os.File
+	spool         *tempfile.File
 }
 
 func (s *sharedPasses) close() {
-	if s.spool != nil {
-		removeSpool(s.spool)
-	}
+	s.spool.Close()
 	s.spool, s.partition = nil, nil
 }
 
@@ -81,11 +77,9 @@ func (sv *survey) partition(ctx context.Context, ld *load) error {
 	}
 	defer file.Close()
 	shared, cfg := &sv.passes, &ld.loader.cfg
-	if shared.spool, err = os.CreateTemp(cfg.TempDir, "spool-*"); err != nil {
-		return fmt.Errorf("create spool: %w", err)
-	}
+	shared.spool = tempfile.New(cfg.TempDir)
 
-	membership := bufio.NewReader(io.NewSectionReader(sv.membership, 0, math.MaxInt64))
+	membership := bufio.NewReader(sv.membership.Reader())
 	var group [2]byte
 	partOf := func() (int, error) {
 		if _, err := io.ReadFull(membership, group[:]); err != nil {
@@ -100,7 +94,7 @@ func (sv *survey) partition(ctx context.Context, ld *load) error {
 
 // reservedSpool is a temporary file that leaves the disk's reserve alone.
 type reservedSpool struct {
-	*os.File
+	*tempfile.File
 	reserve *diskspace.Reserve // may be nil
 }
 

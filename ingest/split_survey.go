@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"hash"
 	"io"
-	"os"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/check"
@@ -19,6 +18,7 @@ import (
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
@@ -37,8 +37,8 @@ type survey struct {
 
 	column     string // that dates the rows; empty if none does
 	candidates []string
-	groups     []*dateGroup // by first appearance, after the undated one
-	membership *os.File     // two bytes per record: the index of its group
+	groups     []*dateGroup   // by first appearance, after the undated one
+	membership *tempfile.File // two bytes per record: the index of its group
 	passes     sharedPasses
 
 	lastLines   *supersede.LastLines // of a rolling export with several months
@@ -61,9 +61,7 @@ func (sv *survey) close() {
 	if sv.ld != nil {
 		sv.ld.close()
 	}
-	if sv.membership != nil {
-		removeSpool(sv.membership)
-	}
+	sv.membership.Close()
 }
 
 // placeholderPeriod stands in for the unknown period where period_column= needs one.
@@ -153,9 +151,7 @@ func (sv *survey) groupBy(ctx context.Context, target *infer.Target, column int,
 		Types: []schema.Type{typ}, Fields: []int{plan.Fields[column]}, Forms: []convert.Form{form},
 	}
 	if sv.membership == nil {
-		if sv.membership, err = os.CreateTemp(sv.ld.loader.cfg.TempDir, "spool-*"); err != nil {
-			return fmt.Errorf("create spool: %w", err)
-		}
+		sv.membership = tempfile.New(sv.ld.loader.cfg.TempDir)
 	}
 
 	sv.groups = []*dateGroup{{sum: sha256.New()}, {sum: sha256.New()}}

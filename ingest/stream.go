@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -26,7 +26,7 @@ type stream struct {
 	snap       *catalog.Snapshot
 	collector  *infer.Collector
 
-	spool        *os.File // of the backlog
+	spool        *tempfile.File // of the backlog
 	backlog      *csvscan.Backlog
 	firstWaiting int64 // the scanner's line at which the backlog begins
 	converter    *convert.Converter
@@ -74,9 +74,7 @@ func (s *stream) next(ctx context.Context) (*rows.Chunk, error) {
 // fillBacklog stores an examined chunk, and examines and stores all that follow.
 func (s *stream) fillBacklog(chunk *rows.Chunk) (err error) {
 	c := s.conversion
-	if s.spool, err = os.CreateTemp(c.ld.loader.cfg.TempDir, "spool-*"); err != nil {
-		return fmt.Errorf("create spool: %w", err)
-	}
+	s.spool = tempfile.New(c.ld.loader.cfg.TempDir)
 	s.backlog, s.firstWaiting = csvscan.NewBacklog(s.spool), chunk.Records[0].Line
 
 	for {
@@ -131,8 +129,4 @@ func errOutvoted(column string) error {
 			"the records with a decimal point are rejected")
 }
 
-func (s *stream) close() {
-	if s.spool != nil {
-		removeSpool(s.spool)
-	}
-}
+func (s *stream) close() { s.spool.Close() }

@@ -5,7 +5,6 @@ import (
 	"encoding/gob"
 	"io"
 	"math"
-	"os"
 	"slices"
 )
 
@@ -23,8 +22,14 @@ type storedChunk struct {
 	Bounds []byte
 }
 
+// Spool is the temporary file of a Backlog.
+type Spool interface {
+	io.Writer
+	io.ReaderAt
+}
+
 // NewBacklog returns a Backlog in an empty file, which the caller removes.
-func NewBacklog(f *os.File) *Backlog {
+func NewBacklog(f Spool) *Backlog {
 	return &Backlog{encoder: gob.NewEncoder(f), decoder: gob.NewDecoder(io.NewSectionReader(f, 0, math.MaxInt64))}
 }
 

@@ -2,8 +2,7 @@ package dialect
 
 import (
 	"context"
-	"fmt"
-	"os"
+	"io"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/meaning"
@@ -93,13 +92,9 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	return f, nil
 }
 
-// OpenParquet opens a complete Parquet file. The caller remains responsible for closing spool.
-func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error) {
-	info, err := spool.Stat()
-	if err != nil {
-		return nil, fmt.Errorf("stat spool: %w", err)
-	}
-	p, err := parquetscan.Open(ctx, spool, info.Size())
+// OpenParquet opens a complete Parquet file.
+func OpenParquet(ctx context.Context, spool *io.SectionReader, cfg Config) (*File, error) {
+	p, err := parquetscan.Open(ctx, spool, spool.Size())
 	if err != nil {
 		return nil, err
 	}

@@ -56,10 +56,7 @@ func (b *Body) Read(p []byte) (int, error) {
 // awaitTurn spools the file or its beginning, takes a slot, and returns a reader of the whole file.
 func (b *Body) awaitTurn() (_ io.Reader, err error) {
 	q := b.queue
-	if b.spool, err = q.newSpool(b.user); err != nil {
-		return nil, err
-	}
-
+	b.spool = q.newSpool(b.user)
 	reserve := q.ReserveFor(b.table)
 
 	for q.hasRoom(b.user, stepBytes, reserve) {
@@ -93,8 +90,8 @@ func (b *Body) Close() error {
 	if b.release != nil {
 		b.release()
 	}
-	if b.spool == nil {
-		return nil
+	if b.spool != nil {
+		b.spool.remove()
 	}
-	return b.spool.remove()
+	return nil
 }

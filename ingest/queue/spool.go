@@ -1,13 +1,10 @@
 package queue
 
 import (
-	"errors"
-	"fmt"
 	"io"
-	"os"
 	"sync"
 
-	"github.com/assaydb/assay/storage/diskspace"
+	"github.com/assaydb/assay/ingest/tempfile"
 )
 
 // spool is a temporary file that is written and then read once. It frees its disk space while it is read, because the
@@ -15,7 +12,7 @@ import (
 type spool struct {
 	queue *Queue
 	user  string
-	file  *os.File
+	file  *tempfile.File
 
 	written, read int64
 
@@ -23,12 +20,8 @@ type spool struct {
 	freed int64
 }
 
-func (q *Queue) newSpool(user string) (*spool, error) {
-	file, err := os.CreateTemp(q.cfg.Dir, "spool-*")
-	if err != nil {
-		return nil, fmt.Errorf("create spool: %w", err)
-	}
-	return &spool{queue: q, user: user, file: file}, nil
+func (q *Queue) newSpool(user string) *spool {
+	return &spool{queue: q, user: user, file: tempfile.New(q.cfg.Dir)}
 }
 
 // Write implements io.Writer.
@@ -47,17 +40,17 @@ func (s *spool) Read(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	isDue := s.read-s.freed >= stepBytes || err == io.EOF && s.read > s.freed
-	if isDue && diskspace.Deallocate(s.file, s.read) {
+	if isDue && s.file.Deallocate(s.read) {
 		s.queue.charge(s.user, s.freed-s.read)
 		s.freed = s.read
 	}
 	return n, err
 }
 
-func (s *spool) remove() error {
+func (s *spool) remove() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queue.charge(s.user, s.freed-s.written)
 	s.freed = s.written
-	return errors.Join(s.file.Close(), os.Remove(s.file.Name()))
+	s.file.Close()
 }

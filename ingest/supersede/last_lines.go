@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"os"
 	"slices"
 	"sort"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,7 +26,7 @@ type LastLines struct {
 	dater  slots.Dater
 	sorter *tupleSorter // the two halves of a key's hash, the month and the patient
 
-	file   *os.File // the tuples of those lines, in order
+	file   *tempfile.File // the tuples of those lines, in order
 	count  int
 	filter keyFilter
 }
@@ -81,10 +81,8 @@ func (l *LastLines) Add(t *schema.Table, b *batch.Batch) error {
 }
 
 // Finish finds the keys that are in several months.
-func (l *LastLines) Finish(ctx context.Context) (err error) {
-	if l.file, err = createTemp(l.dir); err != nil {
-		return err
-	}
+func (l *LastLines) Finish(ctx context.Context) error {
+	l.file = tempfile.New(l.dir)
 	out := bufio.NewWriter(l.file)
 	var last tuple
 	divided := false
@@ -96,7 +94,7 @@ func (l *LastLines) Finish(ctx context.Context) (err error) {
 		}
 	}
 
-	err = l.sorter.each(ctx, func(t tuple) error {
+	err := l.sorter.each(ctx, func(t tuple) error {
 		if [2]int64(t[:2]) != [2]int64(last[:2]) {
 			endKey()
 			last, divided = t, false
@@ -120,7 +118,7 @@ func (l *LastLines) Close() {
 	if l.sorter != nil {
 		l.sorter.close()
 	}
-	removeTemp(l.file)
+	l.file.Close()
 }
 
 func (l *LastLines) lookUp(line tuple) (last tuple, found bool, err error) {

@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -24,8 +24,8 @@ func moveTo(s schema.Shelf) mark { return mark(s) + 1 }
 // marks collects marks in any order, and then holds them in a sparse file with one byte for each position.
 type marks struct {
 	dir    string
-	sorter *tupleSorter // nil once finished
-	file   *os.File     // nil if there are none
+	sorter *tupleSorter   // nil once finished
+	file   *tempfile.File // nil if there are none
 	buf    []byte
 }
 
@@ -49,9 +49,9 @@ func (m *marks) finish(ctx context.Context) error {
 	err := m.sorter.each(ctx, func(t tuple) (err error) {
 		position := t[0] >> 8
 		if m.file == nil {
-			m.file, err = createTemp(m.dir)
+			m.file = tempfile.New(m.dir)
 		}
-		if first := position - position%pageBytes; first != start && err == nil {
+		if first := position - position%pageBytes; first != start {
 			err, start = flush(), first
 		}
 		page[position%pageBytes] |= mark(t[0])
@@ -95,5 +95,5 @@ func (m *marks) close() {
 	if m.sorter != nil {
 		m.sorter.close()
 	}
-	removeTemp(m.file)
+	m.file.Close()
 }

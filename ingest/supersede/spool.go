@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/assaydb/assay/ingest/spread"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -21,7 +21,7 @@ import (
 type Spool struct {
 	dir     string
 	table   *schema.Table
-	file    *os.File
+	file    *tempfile.File
 	encoded bytes.Buffer
 	writers []*batch.FrameWriter // by column
 	batches []spooledBatch
@@ -54,11 +54,9 @@ const (
 )
 
 // Add copies a batch without a selection.
-func (s *Spool) Add(b *batch.Batch) (err error) {
+func (s *Spool) Add(b *batch.Batch) error {
 	if s.file == nil {
-		if s.file, err = createTemp(s.dir); err != nil {
-			return err
-		}
+		s.file = tempfile.New(s.dir)
 		for i := range s.table.Columns {
 			s.writers = append(s.writers, batch.NewFrameWriter(&s.encoded, s.fields(i)))
 		}
@@ -152,22 +150,6 @@ func (s *Spool) readFrame(buf []byte, at int64, column int) (*batch.Vector, erro
 // Close removes the file. s may be nil.
 func (s *Spool) Close() {
 	if s != nil {
-		removeTemp(s.file)
-		s.file = nil
-	}
-}
-
-func createTemp(dir string) (*os.File, error) {
-	f, err := os.CreateTemp(dir, "spool-*")
-	if err != nil {
-		return nil, fmt.Errorf("create spool: %w", err)
-	}
-	return f, nil
-}
-
-func removeTemp(f *os.File) {
-	if f != nil {
-		f.Close()
-		os.Remove(f.Name())
+		s.file.Close()
 	}
 }

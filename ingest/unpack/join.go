@@ -159,7 +159,11 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 // examine finds the layout, charset and trailer of the current part, as a load of it alone would.
 func (j *joiner) examine(ctx context.Context, input dialect.Config) (*dialect.File, *infer.Evidence, error) {
 	if input.Format == source.Parquet {
-		file, err := dialect.OpenParquet(ctx, j.scratch, input)
+		info, err := j.scratch.Stat()
+		if err != nil {
+			return nil, nil, fmt.Errorf("stat spool: %w", err)
+		}
+		file, err := dialect.OpenParquet(ctx, io.NewSectionReader(j.scratch, 0, info.Size()), input)
 		return file, &infer.Evidence{}, err
 	}
 

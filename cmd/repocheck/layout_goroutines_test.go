@@ -21,7 +21,7 @@ var bareGoroutines = map[string]string{
 	"storage/object/objecttest": "helps tests",
 	"node/remote/remotetest":    "helps tests",
 
-	"ingest removeSpool":          "closes a file",
+	"ingest/tempfile Close":       "closes a file",
 	"ingest/inbox OpenInboxes":    "follows the catalog, and loads nothing",
 	"planner/operator start":      "closes a channel once the workers, which recover, have ended",
 	"node/remote enterAt":         "copies bytes from a response into a channel",

@@ -65,6 +65,15 @@ func TestAmendmentsDoNotHideRenumberedResults(t *testing.T) {
 	}
 }
 
+func TestArrivingNumbersMeetTheOptOutsOfTheirSource(t *testing.T) {
+	p := setUp(t, month(1))
+	p.optOut("A,0500030000001\na,0500030000002\n,0500030000003\nB,0500030000004\n")
+	p.send(month(1), january, "")
+	for entry, want := range map[string]int{"A,500030000001": 1, "a,500030000002": 1, ",500030000003": 1, ",5": 3} {
+		p.wantRows("opt_outs", entry, want)
+	}
+}
+
 func TestStatusWithdraws(t *testing.T) {
 	p := setUp(t, month(1))
 	p.send(month(1), january, "")

@@ -89,13 +89,13 @@ type meteredPlatform struct {
 func newMeteredPlatform(t *testing.T, hospitals int) meteredPlatform {
 	fs := &countingFS{}
 	p := setUpAt(t, ingesttest.NewOn(t, fs), propose(t, smallMonth(0)))
-	list := []byte("source,patient\n")
+	var list []byte
 	for hospital := range hospitals {
 		for patient := 7000; patient < 7900; patient += 100 {
 			list = fmt.Appendf(list, "H%d,P%d\n", hospital, patient)
 		}
 	}
-	ingesttest.Must(p.try(string(list), "table=opt_outs"))
+	p.optOut(string(list))
 	return meteredPlatform{p, fs}
 }
 

@@ -15,6 +15,8 @@ import (
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -79,6 +81,17 @@ func (p *platform) send(file, query, warning string) *ingest.Receipt {
 		ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward", txn.Choices{}))
 	}
 	return r
+}
+
+// optOut creates the platform's opt-out list, and loads lines of a source and a patient into it.
+func (p *platform) optOut(lines string) {
+	ctx := access.WithPrincipal(p.t.Context(), access.Unrestricted("token"))
+	if err := protection.Prepare(ctx, access.NewStore(p.Log)); err != nil {
+		p.t.Fatal(err)
+	}
+	ingesttest.Must(p.Load(ctx, &ingest.Request{
+		Table: schema.OptOutTable, Body: strings.NewReader("source,patient\n" + lines),
+	}))
 }
 
 // wantRows checks how many of the rows that count match a pattern. Their cells are separated by commas.

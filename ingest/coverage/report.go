@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -96,7 +97,7 @@ func ReportOf(
 		periods = slices.DeleteFunc(periods, func(p calendar.Period) bool { return rule.HasRetired(p.String()) })
 		maps.DeleteFunc(have, func(n slotName, _ *slotTotals) bool { return rule.HasRetired(n.period) })
 	}
-	spans, due := spansOf(snap, loadedIn(have)), map[string]time.Time{}
+	spans, due := spansOf(sources.All(snap), loadedIn(have)), map[string]time.Time{}
 	names := make([]slotName, 0, len(have))
 	var expected []string
 	if e != nil {

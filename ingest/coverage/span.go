@@ -17,9 +17,9 @@ type span struct{ first, end time.Time }
 
 // spansOf returns the spans of the listed sources that have one. A source that has delivered before its first period
 // counts from that delivery, or the gaps in between would pass as complete.
-func spansOf(snap *catalog.Snapshot, loaded iter.Seq[slotName]) map[string]span {
+func spansOf(listed iter.Seq2[sources.Source, error], loaded iter.Seq[slotName]) map[string]span {
 	spans := map[string]span{}
-	for s, err := range sources.All(snap) {
+	for s, err := range listed {
 		if err != nil {
 			continue // without a span, every period is expected of the source
 		}
@@ -48,6 +48,17 @@ func spansOf(snap *catalog.Snapshot, loaded iter.Seq[slotName]) map[string]span 
 		}
 	}
 	return spans
+}
+
+// entriesOf is sources.All for some codes.
+func entriesOf(snap *catalog.Snapshot, codes []string) iter.Seq2[sources.Source, error] {
+	return func(yield func(sources.Source, error) bool) {
+		for _, code := range codes {
+			if s, isListed, err := sources.Get(snap, code); isListed && !yield(s, err) {
+				return
+			}
+		}
+	}
 }
 
 // loadedIn yields the slots that have a live delivery.
@@ -94,7 +105,7 @@ func CheckSource(s *sources.Source) error {
 
 // ExpectedCounter returns a function that counts the sources from which a period is expected.
 func (e *Expectation) ExpectedCounter(snap *catalog.Snapshot, table uint32) func(period string) int {
-	spans, counts := spansOf(snap, loadedIn(totalsBySlot(snap, table, anySource))), map[string]int{}
+	spans, counts := spansOf(sources.All(snap), loadedIn(totalsBySlot(snap, table, anySource))), map[string]int{}
 	return func(period string) int {
 		if n, ok := counts[period]; ok {
 			return n
@@ -122,7 +133,7 @@ func (e *Expectation) Owing(snap *catalog.Snapshot, t *schema.Table, p calendar.
 	}
 
 	have := totalsBySlot(snap, t.ID, anySource)
-	spans := spansOf(snap, loadedIn(have))
+	spans := spansOf(sources.All(snap), loadedIn(have))
 	for _, source := range e.Sources {
 		sent := have[slotName{source, p.String()}]
 		if spans[source].overlaps(p.First(), p.End()) && (sent == nil || !sent.live && !sent.held) {

@@ -67,7 +67,10 @@ func (k *Tracker) Attendance(
 		rule := lifecycle.Stored(snap, t.ID)
 		held, current := heldSlots(snap, t.ID), settings{doc.Body, rule, sources.Version(snap)}
 		changed, afresh := tr.follow(k.newest(), snap, t.ID)
-		outdated = outdated || afresh || current != tr.settings || !slices.Equal(held, tr.held)
+		outdated = outdated || afresh || current != tr.settings
+		if !outdated {
+			addChangedSources(changed, tr.held, held)
+		}
 		tr.version, tr.settings, tr.held = version, current, held
 		if !outdated && len(changed) > 0 {
 			outdated = !tr.update(snap, slices.Collect(maps.Keys(changed)))
@@ -141,6 +144,22 @@ func heldSlots(snap *catalog.Snapshot, table uint32) (names []slotName) {
 		}
 	}
 	return names
+}
+
+// addChangedSources adds the sources of the slots that only one of two lists has.
+func addChangedSources(changed map[string]bool, before, after []slotName) {
+	surplus := map[slotName]int{}
+	for _, name := range before {
+		surplus[name]++
+	}
+	for _, name := range after {
+		surplus[name]--
+	}
+	for name, n := range surplus {
+		if n != 0 {
+			changed[name.source] = true
+		}
+	}
 }
 
 func (tr *tracked) build(snap *catalog.Snapshot, t *schema.Table, now time.Time) {
@@ -226,7 +245,7 @@ func (tr *tracked) markRows(snap *catalog.Snapshot, a *sources.Attendance, names
 	for _, name := range tr.held {
 		held[name.source] = append(held[name.source], name.period)
 	}
-	spans := spansOf(snap, tr.liveSlotsOf(names))
+	spans := spansOf(entriesOf(snap, names), tr.liveSlotsOf(names))
 	for _, source := range names {
 		i, _ := slices.BinarySearch(a.Sources, source)
 		row := a.Row(i)

@@ -49,6 +49,8 @@ type sourceSynopsis struct {
 
 	isSampled bool
 	segments  []schema.Segment // with only its own live parts; nil unless it is sampled and has few
+
+	lastSegment int // counts the segments of the walk that has built it
 }
 
 // sourceBlock has the values that lie within the bounds of each of some sources. If a predicate may hold for those
@@ -109,14 +111,22 @@ func addSegments(snap *catalog.Snapshot, table uint32, changed map[string]*sourc
 		segments = snap.SegmentsOfSources(table, slices.Collect(maps.Keys(changed)), anyGroup)
 	}
 
+	ordinal := 0
 	for seg := range segments {
 		if seg.LiveRows() == 0 {
 			continue
 		}
+		ordinal++
 		for _, p := range seg.Parts {
-			if s := changed[p.Source]; s != nil && p.Live {
-				s.addPart(seg, p)
+			s := changed[p.Source]
+			if s == nil || !p.Live {
+				continue
 			}
+			if s.lastSegment != ordinal {
+				s.lastSegment = ordinal
+				s.addSegment(seg)
+			}
+			s.addPart(p)
 		}
 	}
 	for _, s := range changed {
@@ -124,26 +134,23 @@ func addSegments(snap *catalog.Snapshot, table uint32, changed map[string]*sourc
 	}
 }
 
-// addPart must get the parts of a segment before those of the next.
-func (s *sourceSynopsis) addPart(seg *schema.Segment, p schema.Part) {
+func (s *sourceSynopsis) addSegment(seg *schema.Segment) {
+	if s.hull.Rows == 0 {
+		s.hull.Bounds = slices.Clone(seg.Bounds)
+	} else {
+		s.hull.Bounds = packed.WidenBounds(s.hull.Bounds, seg)
+	}
+	s.hull.Rows += seg.Rows
+
+	if s.isSampled && len(s.segments) <= maxSampledSegments {
+		s.segments = append(s.segments, schema.Segment{Partition: seg.Partition, Rows: seg.Rows, Bounds: seg.Bounds})
+	}
+}
+
+// addPart adds a part of the latest segment.
+func (s *sourceSynopsis) addPart(p schema.Part) {
 	if at, found := slices.BinarySearch(s.periods, p.Period); !found {
 		s.periods = slices.Insert(s.periods, at, unique.Make(p.Period).Value())
-	}
-
-	if s.hull.Rows == 0 || s.hull.ID != seg.ID {
-		if s.hull.Rows == 0 {
-			s.hull.Bounds = slices.Clone(seg.Bounds)
-		} else {
-			s.hull.Bounds = packed.WidenBounds(s.hull.Bounds, seg)
-		}
-		s.hull.ID = seg.ID
-		s.hull.Rows += seg.Rows
-
-		if s.isSampled && len(s.segments) <= maxSampledSegments {
-			s.segments = append(s.segments, schema.Segment{
-				ID: seg.ID, Partition: seg.Partition, Rows: seg.Rows, Bounds: seg.Bounds,
-			})
-		}
 	}
 	if last := len(s.segments) - 1; last >= 0 && last < maxSampledSegments {
 		s.segments[last].Parts = append(s.segments[last].Parts, p)

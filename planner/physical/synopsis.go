@@ -31,6 +31,7 @@ type Synopsis struct {
 	sources []*sourceSynopsis // those of them with a row
 	names   []string          // of sources
 	blocks  []sourceBlock     // one for each sourcesPerBlock of sources
+	whole   sourceBlock       // of all sources
 	periods []string          // those with a live delivery, the latest first
 }
 
@@ -95,6 +96,7 @@ func newSynopsis(snap *catalog.Snapshot, table uint32, version synopsisVersion, 
 	for some := range slices.Chunk(y.sources, sourcesPerBlock) {
 		y.blocks = append(y.blocks, newSourceBlock(some))
 	}
+	y.whole = newSourceBlock(y.sources)
 	for period, tally := range snap.Periods(table) {
 		if tally.Live.Deliveries > 0 {
 			y.periods = append(y.periods, period)

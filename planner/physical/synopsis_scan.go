@@ -50,9 +50,10 @@ func (v *ScanSynopsis) tests(column uint32) bool { return slices.Contains(v.test
 // Sources lists, in order, the sources of which the scan may return rows. It omits none. The list must not be modified.
 func (v *ScanSynopsis) Sources() []string {
 	var names []string // nil while none is ruled out, which is the usual case
+	isWholeInBounds := v.mayMatchAllOf(&v.whole)
 	for i := range v.blocks {
 		first := i * sourcesPerBlock
-		allInBounds := v.mayMatchAllOf(&v.blocks[i])
+		allInBounds := isWholeInBounds || v.mayMatchAllOf(&v.blocks[i])
 		for k, s := range v.sources[first:min(first+sourcesPerBlock, len(v.sources))] {
 			switch matches := v.mayMatch(s, allInBounds); {
 			case matches && names != nil:

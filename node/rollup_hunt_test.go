@@ -114,6 +114,7 @@ func (h *rollupHunt) question() planner.Request {
 			"SUM(1 / (v - 7))", "AVG(v * 1e0)", "CORR(v, high)", "MAD(v)", "MIN(_period)", "SUM(v) FILTER (WHERE high > 16)",
 			"GROUP_CONCAT(DISTINCT unit ORDER BY unit)", "ANY_VALUE(test_name)", "APPROX_COUNT_DISTINCT(v)",
 			"MAX(value__text)", "COUNT(DISTINCT value__text)", "COUNT(DISTINCT _subject)", "MAX(taken)", "BIT_XOR(high)",
+			"COUNT(taken)", "MAX(MONTH(taken))", "SUM(v) FILTER (WHERE taken >= '2025-03-01')",
 		), "(v", "("+value)
 	}
 	key := h.oneOf(test, test, unit, "_source", "_period", "_delivery", "test_name", "value__comparator", "value",
@@ -123,6 +124,12 @@ func (h *rollupHunt) question() planner.Request {
 		"test IN ('K', 'TSH') AND _period > '2025-01'", "_source = 'H1'", "_source <> 'H2' AND value BETWEEN 3 AND 9",
 		"value > (SELECT MEDIAN(value) FROM labs WHERE test = 'K')", "test IN (SELECT test FROM labs_mapping)",
 		"value__text = 'word'", "value__text <> ''", "taken < '2025-02-10'", "value__comparator IS NULL AND unit = 'mmol/L'")
+	if h.rng.IntN(3) == 0 {
+		key = h.oneOf(timeGroups...)
+	}
+	if h.rng.IntN(3) == 0 {
+		where = "(" + where + h.oneOf(") AND ", ") AND ", ") OR ") + h.oneOf(timeConditions...)
+	}
 	if from == "labs" && len(h.versions) > 0 && h.rng.IntN(6) == 0 {
 		from += fmt.Sprint(" FOR VERSION AS OF ", h.versions[h.rng.IntN(len(h.versions))])
 	}
@@ -147,7 +154,7 @@ func (h *rollupHunt) question() planner.Request {
 			" UNION ALL SELECT test, " + h.oneOf("low FROM labs", "id FROM labs", "factor FROM labs_mapping") + ") u GROUP BY 1"
 	}
 	debug := planner.Debug{LazySegments: int64(h.rng.IntN(4) / 3)}
-	return planner.Request{SQL: sql, Cache: h.oneOf("", "bypass"), Debug: debug}
+	return planner.Request{SQL: sql, Cache: h.oneOf("", "bypass"), Zone: h.oneOf(timeZones...), Debug: debug}
 }
 
 func (h *rollupHunt) compare(after string, questions int) {
@@ -205,6 +212,11 @@ func (h *rollupHunt) changes() map[string]func() {
 			h.change(fmt.Sprintf(h.oneOf("UPDATE labs SET value = 99 WHERE id = %d", "DELETE FROM labs WHERE id %% 400 = %d %% 400",
 				"UPDATE labs SET value__text = '' WHERE id %% 99 = %d %% 99", "UPDATE labs SET patient = '1000' WHERE id = %d"), 1+h.rng.IntN(h.nextID)))
 		},
+		"other times": func() {
+			h.change(fmt.Sprintf("UPDATE labs SET taken = %s WHERE _source = '%s' AND %s",
+				h.oneOf("NULL", "taken + INTERVAL 3 DAY", "'2025-03-01 00:00:00'"), h.source(),
+				h.oneOf("_period = '2025-02'", "id % 500 = 0")))
+		},
 		"an erasure": func() {
 			report, err := h.node.Erasures().Start(h.ctx, people(h.patient(1+h.rng.IntN(countedPatients-1))+"@"+h.source()))
 			if h.mayRefuse(err); err == nil {
@@ -235,7 +247,8 @@ func (h *rollupHunt) changes() map[string]func() {
 		},
 		"a policy": func() {
 			h.sql("DROP ROW POLICY IF EXISTS part ON labs", "CREATE ROW POLICY part ON labs AS RESTRICTIVE TO few USING ("+
-				h.oneOf("unit = 'mg/dL' OR test = 'K'", "_source IN ('H0', 'H1')", "_period >= '2025-02'", "id % 2 = 0")+")")
+				h.oneOf("unit = 'mg/dL' OR test = 'K'", "_source IN ('H0', 'H1')", "_period >= '2025-02'", "id % 2 = 0",
+					"taken >= '2025-02-01'", "taken < '2025-03-15' OR test = 'K'")+")")
 		},
 		"a lifecycle": func() {
 			h.putDocument("labs", catalog.LifecycleKind, fmt.Sprintf(`{"local_periods":%d,"unit":"month"}`, h.rng.IntN(2)))

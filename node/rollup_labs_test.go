@@ -36,6 +36,24 @@ var countedColumns = measure.Columns{
 	Test: "test", Name: "test_name", Value: "value", Unit: "unit", RefLow: "low", RefHigh: "high", Time: "taken",
 }
 
+// These are ways in which BI tools ask for the time. A delivery's samples are from 23:30 UTC on the 1st to the 28th of
+// its month, so east of Greenwich those of February end in March.
+var (
+	timeGroups = []string{
+		"DATE_TRUNC('month', taken)", "DATE_TRUNC('quarter', taken)", "YEAR(taken)", "DATE_FORMAT(taken, '%Y-%m')",
+		"YEAR(taken), MONTH(taken)", "EXTRACT(YEAR_MONTH FROM taken)", "CAST(DATE_FORMAT(taken, '%Y-%m-01') AS DATE)",
+		"DATE(taken)", "DAYOFWEEK(taken)", "taken IS NULL", "IF(taken < '2025-03-01', test, unit)",
+		"CONCAT(test, YEAR(taken))", "COALESCE(MONTH(taken), 0)", "MONTH(taken + INTERVAL 2 DAY)",
+	}
+	timeConditions = []string{
+		"taken >= '2025-02-01'", "taken < '2025-03-01'", "taken > '2025-02-01 23:30:00'", "taken <= '2025-02-28 23:30:00'",
+		"taken BETWEEN '2025-02-01' AND '2025-03-15'", "NOT (taken >= '2025-03-01')", "YEAR(taken) = 2025",
+		"MONTH(taken) IN (1, 3)", "DATE(taken) >= '2025-02-02'", "DATE_FORMAT(taken, '%Y-%m') <> '2025-02'",
+		"taken IS NULL", "taken IS NOT NULL", "taken = '2025-03-01 00:00:00'", "HOUR(taken) = 23",
+	}
+	timeZones = []string{"", "", "Europe/Berlin", "America/Los_Angeles", "+14:00"}
+)
+
 func newCountedLabs(s site, seed uint64, shape labsShape) *countedLabs {
 	if shape == (labsShape{}) {
 		shape = labsShape{valueType: "DECIMAL(18,4)", patientType: "TEXT", layout: "ORDER BY (test, taken)"}

@@ -68,17 +68,20 @@ func (b *builder) weighInput(n *logical.Aggregate) *weightedInput {
 		return nil
 	}
 
-	needsCells := make([]bool, len(n.Input.Fields()))
+	needs := make([]inputNeed, len(n.Input.Fields()))
 	for _, key := range n.Keys {
-		markCells(needsCells, key, true)
+		markNeeds(needs, key)
 	}
 	for _, c := range n.Calls {
 		for _, arg := range c.Args {
-			markCells(needsCells, arg, c.Spec.Name != "count" || c.Spec.Distinct)
+			if c.Spec.Name == "count" && !c.Spec.Distinct {
+				arg = nullTest(arg)
+			}
+			markNeeds(needs, arg)
 		}
 	}
 	w := &weighing{b: b, scans: map[*logical.Scan]*rollupScan{}}
-	in := w.weigh(n.Input, needsCells)
+	in := w.weigh(n.Input, needs)
 	if in == nil {
 		return nil
 	}
@@ -129,7 +132,7 @@ func (b *builder) planRoot(n logical.Node) (subplan, error) {
 	}
 	w := &weighing{b: b, scans: map[*logical.Scan]*rollupScan{}}
 	width := len(n.Fields())
-	weighted := w.weigh(n, make([]bool, width))
+	weighted := w.weigh(n, make([]inputNeed, width))
 	if weighted == nil {
 		return b.planNode(n)
 	}
@@ -188,25 +191,39 @@ func isFilteredScan(n logical.Node) bool {
 	return isScan || passesWeights(n) && len(n.Inputs()) == 1 && isFilteredScan(n.Inputs()[0])
 }
 
+// inputNeed says what the operators above a node ask of one of its columns.
+type inputNeed struct {
+	cells    bool        // more than whether a cell is NULL or a word
+	timeUses []expr.Expr // for a date or a timestamp, the expressions that read it; see rollup_time.go
+}
+
+// markNeeds records what the result of e, which may be nil, depends on.
+func markNeeds(needs []inputNeed, e expr.Expr) {
+	if e != nil {
+		markCells(needs, e, true)
+		markTimeUses(needs, e)
+	}
+}
+
 // markCells marks the columns whose cells e depends on. It leaves out a column of which e only asks whether it is NULL
 // or a word, since a rollup knows that much of any. With !cells, no more than that is asked of e.
-func markCells(needsCells []bool, e expr.Expr, cells bool) {
+func markCells(needs []inputNeed, e expr.Expr, cells bool) {
 	switch e := e.(type) {
 	case nil:
 		return
 	case *expr.Column:
-		needsCells[e.Index] = needsCells[e.Index] || cells
+		needs[e.Index].cells = needs[e.Index].cells || cells
 		return
 	case *expr.Case:
 		for i := range e.Whens {
-			markCells(needsCells, e.Whens[i], true)
-			markCells(needsCells, e.Thens[i], cells)
+			markCells(needs, e.Whens[i], true)
+			markCells(needs, e.Thens[i], cells)
 		}
-		markCells(needsCells, e.Else, cells)
+		markCells(needs, e.Else, cells)
 		return
 	}
 	for _, operand := range e.Args() {
-		markCells(needsCells, operand, !treatsWordsAlike(e))
+		markCells(needs, operand, !treatsWordsAlike(e))
 	}
 }
 
@@ -228,14 +245,15 @@ func treatsWordsAlike(e expr.Expr) bool {
 }
 
 // weigh returns the rows of n with their weights as a further column, or nil if it would read no rollup.
-func (w *weighing) weigh(n logical.Node, needsCells []bool) logical.Node {
+func (w *weighing) weigh(n logical.Node, needs []inputNeed) logical.Node {
 	switch n := n.(type) {
 	case *logical.Scan:
-		return w.weighScan(n, needsCells)
+		return w.weighScan(n, needs)
 	case *logical.Project:
-		below := make([]bool, len(n.Input.Fields()))
+		below := make([]inputNeed, len(n.Input.Fields()))
 		for i, e := range n.Exprs {
-			markCells(below, e, needsCells[i])
+			markCells(below, e, needs[i].cells)
+			markProjectedTimeUses(below, e, needs[i])
 		}
 		if in := w.weigh(n.Input, below); in != nil {
 			out := &logical.Project{Input: in, Exprs: slices.Clone(n.Exprs), Names: slices.Clone(n.Names)}
@@ -243,29 +261,29 @@ func (w *weighing) weigh(n logical.Node, needsCells []bool) logical.Node {
 			return out
 		}
 	case *logical.Filter:
-		markCells(needsCells, n.Cond, true)
-		if in := w.weigh(n.Input, needsCells); in != nil {
+		markNeeds(needs, n.Cond)
+		if in := w.weigh(n.Input, needs); in != nil {
 			return &logical.Filter{Input: in, Cond: n.Cond}
 		}
 	case *logical.Barrier:
-		if in := w.weigh(n.Input, needsCells); in != nil {
+		if in := w.weigh(n.Input, needs); in != nil {
 			return &logical.Barrier{Input: in, View: n.View}
 		}
 	case *logical.Join:
-		return w.weighJoin(n, needsCells)
+		return w.weighJoin(n, needs)
 	case *logical.Union:
-		return w.weighUnion(n, needsCells)
+		return w.weighUnion(n, needs)
 	}
 	return nil
 }
 
 // weighJoin weighs one side. Each row of the left side is matched on its own, but only an inner join treats its right
 // side that way.
-func (w *weighing) weighJoin(n *logical.Join, needsCells []bool) logical.Node {
+func (w *weighing) weighJoin(n *logical.Join, needs []inputNeed) logical.Node {
 	left, width := len(n.Left.Fields()), len(n.InputFields())
-	both := make([]bool, width)
-	copy(both, needsCells)
-	markCells(both, n.On, true)
+	both := make([]inputNeed, width)
+	copy(both, needs)
+	markNeeds(both, n.On)
 
 	if in := w.weigh(n.Left, both[:left]); in != nil {
 		w.hasJoin = true
@@ -296,11 +314,11 @@ func (w *weighing) weighJoin(n *logical.Join, needsCells []bool) logical.Node {
 	return nil
 }
 
-func (w *weighing) weighUnion(n *logical.Union, needsCells []bool) logical.Node {
+func (w *weighing) weighUnion(n *logical.Union, needs []inputNeed) logical.Node {
 	out, found := *n, false
 	out.Branches = nil
 	for _, branch := range n.Branches {
-		weighted := w.weigh(branch, slices.Clone(needsCells))
+		weighted := w.weigh(branch, slices.Clone(needs))
 		if found = found || weighted != nil; weighted == nil {
 			plain := logical.Identity(branch)
 			plain.AddColumn(&expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)}, fragment.RowWeightName)
@@ -314,7 +332,7 @@ func (w *weighing) weighUnion(n *logical.Union, needsCells []bool) logical.Node 
 	return &out
 }
 
-func (w *weighing) weighScan(n *logical.Scan, needsCells []bool) logical.Node {
+func (w *weighing) weighScan(n *logical.Scan, needs []inputNeed) logical.Node {
 	weighted := *n
 	weighted.Columns = slices.Insert(slices.Clone(n.Columns), n.Output, schema.RowWeightID)
 	weighted.Output++
@@ -329,7 +347,7 @@ func (w *weighing) weighScan(n *logical.Scan, needsCells []bool) logical.Node {
 		}
 	}
 
-	files := w.b.forScan(n).findRollups(&weighted, needsCells)
+	files := w.b.forScan(n).findRollups(&weighted, needs)
 	if files == nil {
 		return nil
 	}

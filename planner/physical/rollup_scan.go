@@ -22,6 +22,7 @@ type rollupScan struct {
 	cond expr.Expr
 
 	needs []columnNeed
+	times []timeColumn
 
 	// These are set if the reader obeys opt-outs. The conditions are the reader's rules that mention them.
 	wishes                *rollup.Wishes
@@ -61,6 +62,7 @@ const (
 	missColumns
 	missWishes
 	missRules
+	missTimes
 	numMisses
 )
 
@@ -68,12 +70,12 @@ func (m miss) String() string {
 	return [...]string{
 		"too small or not yet counted", "cold and not counted (see assay table rollup)",
 		"changed since they were counted", "counted by other columns", "waiting for the latest opt-outs",
-		"hospitals for which the reader has different rules",
+		"hospitals for which the reader has different rules", "with times that the query tells apart",
 	}[m]
 }
 
-// findRollups returns nil if a scan with a weight column can read none. needsCells concerns its other output columns.
-func (b *builder) findRollups(n *logical.Scan, needsCells []bool) *rollupScan {
+// findRollups returns nil if a scan with a weight column can read none. needs concerns its other output columns.
+func (b *builder) findRollups(n *logical.Scan, needs []inputNeed) *rollupScan {
 	layout, has := b.opts.Rollups.Layout(n.Table)
 	snap, isCatalog := b.snap.(*catalog.Snapshot)
 	if !has || !isCatalog {
@@ -88,7 +90,7 @@ func (b *builder) findRollups(n *logical.Scan, needsCells []bool) *rollupScan {
 		}
 		return set
 	})
-	if obstacle := s.findNeeds(layout, needsCells); obstacle != "" {
+	if obstacle := s.findNeeds(layout, needs); obstacle != "" {
 		b.plan.noteRollup(n.Table, false, obstacle)
 		return nil
 	}
@@ -97,6 +99,9 @@ func (b *builder) findRollups(n *logical.Scan, needsCells []bool) *rollupScan {
 		return nil
 	}
 
+	if len(s.times) > 0 {
+		b.plan.addRollupNote(RollupNote{Table: n.Table.Name, IsByTime: true})
+	}
 	s.walk()
 	if len(s.covered) == 0 {
 		b.plan.noteRollup(n.Table, false, s.describeMisses())
@@ -105,8 +110,8 @@ func (b *builder) findRollups(n *logical.Scan, needsCells []bool) *rollupScan {
 	return s
 }
 
-// findNeeds sets needs and wishes, or returns why no rollup will do.
-func (s *rollupScan) findNeeds(layout rollup.Layout, outputCells []bool) (obstacle string) {
+// findNeeds sets needs, times and wishes, or returns why no rollup will do.
+func (s *rollupScan) findNeeds(layout rollup.Layout, ofOutput []inputNeed) (obstacle string) {
 	n := s.n
 	if s.b.opts.Rollups.IsRedefined(n.Table) {
 		return "the table's definition has changed since that version"
@@ -115,24 +120,28 @@ func (s *rollupScan) findNeeds(layout rollup.Layout, outputCells []bool) (obstac
 		return "the reader's rules test more than one patient in a row"
 	}
 	rest := withListed(s.cond, false)
-	needsCells := make([]bool, len(n.Columns))
-	copy(needsCells, outputCells)
-	markCells(needsCells, rest, true)
+	needs := make([]inputNeed, len(n.Columns))
+	copy(needs, ofOutput)
+	markNeeds(needs, rest)
 
 	read := logical.Ordinals(0, n.Output-1)
 	if rest != nil {
 		read = append(read, expr.Columns(rest)...)
 	}
-	for _, column := range read {
+	slices.Sort(read)
+	scansEmitTimes := s.snap.Level().Covers(catalog.LevelSeven) // a node of release 0.6 would emit NULL
+	for _, column := range slices.Compact(read) {
 		id := n.Columns[column]
-		switch name := logical.ColumnField(n.Table, id).Name; {
+		switch field := logical.ColumnField(n.Table, id); {
 		case followsDelivery(id):
-		case slices.Contains(layout.Words, id) && needsCells[column]:
-			return "it does not have the words in " + name
+		case slices.Contains(layout.Words, id) && needs[column].cells:
+			return "it does not have the words in " + field.Name
 		case slices.Contains(layout.Words, id) || slices.Contains(layout.Columns, id):
-			s.needs = append(s.needs, columnNeed{id, !needsCells[column]})
+			s.needs = append(s.needs, columnNeed{id, !needs[column].cells})
+		case scansEmitTimes && needs[column].allowsStandIn(field.Type):
+			s.times = append(s.times, timeColumn{ordinal: column, uses: needs[column].timeUses})
 		default:
-			return "it does not have the column " + name
+			return "it does not have the column " + field.Name
 		}
 	}
 	return ""
@@ -187,10 +196,11 @@ func withListed(cond expr.Expr, listed bool) expr.Expr {
 // about that group, and only a mixed one is asked for them: which of its segments are live cannot be told otherwise.
 func (s *rollupScan) walk() {
 	var mixed *catalog.Rollup
+	var mixedStats schema.Segment
 	var segments []*schema.Segment
 	finishMixed := func() {
 		if len(segments) > 0 {
-			s.addMixed(mixed, segments)
+			s.addMixed(mixed, mixedStats, segments)
 		}
 		segments = nil
 	}
@@ -206,6 +216,9 @@ func (s *rollupScan) walk() {
 		switch {
 		case g.Mixed:
 			mixed = r
+			if found {
+				mixedStats = s.statsOf(g)
+			}
 			return true
 		case !found || r.IsDeclined():
 			s.addRows(s.whyNone(r, g.Owner()), g.Segments, g.Rows)
@@ -214,7 +227,7 @@ func (s *rollupScan) walk() {
 		default:
 			d := s.snap.Entry(g)
 			parts := []schema.Part{{Delivery: d.ID, Source: d.Source, Period: d.Period, Rows: g.Rows, Live: true}}
-			s.addGroup(r, d, slices.Clone(g.Partition), tag, parts, g.Segments)
+			s.addGroup(r, d, s.statsOf(g), tag, parts, g.Segments)
 		}
 		return false
 	}
@@ -222,6 +235,15 @@ func (s *rollupScan) walk() {
 		segments = append(segments, seg)
 	}
 	finishMixed()
+}
+
+// statsOf copies the statistics of a group, which the catalog reuses, in the form of one segment.
+func (s *rollupScan) statsOf(g *catalog.GroupStats) schema.Segment {
+	stats := schema.Segment{Partition: slices.Clone(g.Partition), Rows: g.Rows}
+	if len(s.times) > 0 {
+		stats.Bounds = slices.Clone(g.Bounds)
+	}
+	return stats
 }
 
 // whyNone explains a group that has no record, or a declined one.
@@ -233,7 +255,7 @@ func (s *rollupScan) whyNone(r *catalog.Rollup, entry schema.ID) miss {
 }
 
 // addMixed takes nil for a group without a record.
-func (s *rollupScan) addMixed(r *catalog.Rollup, segments []*schema.Segment) {
+func (s *rollupScan) addMixed(r *catalog.Rollup, stats schema.Segment, segments []*schema.Segment) {
 	if r == nil || r.IsDeclined() {
 		var rows int64
 		for _, seg := range segments {
@@ -248,12 +270,11 @@ func (s *rollupScan) addMixed(r *catalog.Rollup, segments []*schema.Segment) {
 		s.addRows(missChanged, len(segments), (&schema.Segment{Parts: parts}).LiveRows())
 		return
 	}
-	partition := segments[0].Partition
-	s.addGroup(r, d, partition, schema.PartitionTag(partition), parts, len(segments))
+	s.addGroup(r, d, stats, schema.PartitionTag(stats.Partition), parts, len(segments))
 }
 
 func (s *rollupScan) addGroup(
-	r *catalog.Rollup, d *catalog.Delivery, partition []schema.Value, tag string, parts []schema.Part, segments int,
+	r *catalog.Rollup, d *catalog.Delivery, stats schema.Segment, tag string, parts []schema.Part, segments int,
 ) {
 	labels := &schema.Segment{Parts: parts, Rows: 1}
 	if s.testsDeliveries && s.prune(labels) == expr.None { // another hospital or period
@@ -262,9 +283,12 @@ func (s *rollupScan) addGroup(
 	}
 
 	file, why, usable := s.chooseFile(r, labels)
-	seg, listed := d.RollupSegment(file, partition, parts)
+	seg, listed := d.RollupSegment(file, stats.Partition, parts)
 	if usable && !listed {
 		why, usable = missChanged, false
+	}
+	if usable && !s.setStandIns(&seg, r, &stats) {
+		why, usable = missTimes, false
 	}
 	if !usable {
 		s.addRows(why, segments, labels.LiveRows())
@@ -275,6 +299,28 @@ func (s *rollupScan) addGroup(
 	if seg.Rows > 0 {
 		s.files = append(s.files, seg)
 	}
+}
+
+// setStandIns gives a rollup's segment a time for each column of times, or returns false if the bounds of the group do
+// not decide the query.
+func (s *rollupScan) setStandIns(seg *schema.Segment, r *catalog.Rollup, stats *schema.Segment) bool {
+	for i := range s.times {
+		column := &s.times[i]
+		if r.Knows(s.n.Columns[column.ordinal], false) {
+			continue
+		}
+		b, ok := segmentBound(s.n, stats, column.ordinal)
+		if ok {
+			b, ok = column.standIn(b, stats.Rows, s.b.zone)
+		}
+		if !ok {
+			return false
+		}
+		if !b.Min.Null { // a column that a file lacks is NULL anyway
+			seg.Bounds = append(seg.Bounds, b)
+		}
+	}
+	return true
 }
 
 // chooseFile returns the file that has the rows which the reader may see, or else why there is none.
@@ -423,21 +469,32 @@ type RollupNote struct {
 	Table  string
 	IsUsed bool
 	Detail string // may name columns and count deliveries that a restricted reader does not see
+
+	// IsByTime marks a note that only says that the bounds of times choose the rollups. It is there whatever they
+	// choose, because bounds also cover hidden rows: EXPLAIN must not let a restricted reader search for them.
+	IsByTime bool
 }
 
 func (p *Plan) noteRollup(t *schema.Table, used bool, detail string) {
-	if note := (RollupNote{t.Name, used, detail}); !slices.Contains(p.Rollups, note) {
+	p.addRollupNote(RollupNote{Table: t.Name, IsUsed: used, Detail: detail})
+}
+
+func (p *Plan) addRollupNote(note RollupNote) {
+	if !slices.Contains(p.Rollups, note) {
 		p.Rollups = append(p.Rollups, note)
 	}
 }
 
-// ReadsRollups reports whether a scan of the plan does.
+// ReadsRollups reports whether a scan of the plan does, or would with other times in the table.
 func (p *Plan) ReadsRollups() bool {
-	return slices.ContainsFunc(p.Rollups, func(note RollupNote) bool { return note.IsUsed })
+	return slices.ContainsFunc(p.Rollups, func(note RollupNote) bool { return note.IsUsed || note.IsByTime })
 }
 
 // String returns the line of EXPLAIN.
 func (n RollupNote) String() string {
+	if n.IsByTime {
+		return fmt.Sprintf("rollup of %s: only for deliveries whose first and last times decide the query", n.Table)
+	}
 	if n.IsUsed {
 		return fmt.Sprintf("rollup of %s: %s", n.Table, n.Detail)
 	}

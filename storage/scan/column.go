@@ -64,7 +64,7 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 	default:
 		column := f.Column(c.id)
 		if column < 0 {
-			c.constant = batch.NewConst(schema.NullValue(c.typ), 1)
+			c.constant = batch.NewConst(f.absentValue(c.columnSpec), 1)
 			return
 		}
 		c.storedType = f.Columns()[column].Type

@@ -139,9 +139,13 @@ func (s *tableScan) bound(
 	}
 
 	column := f.Column(c.id)
-	if column < 0 { // added after the file was written, so NULL in every row
-		null := schema.NullValue(c.typ)
-		return schema.Bound{Column: c.id, Min: null, Max: null, Nulls: rows, Exact: true}, true
+	if column < 0 {
+		v := f.absentValue(c)
+		b := schema.Bound{Column: c.id, Min: v, Max: v, Exact: true}
+		if v.Null {
+			b.Nulls = rows
+		}
+		return b, true
 	}
 
 	st, ok := stats(column)

@@ -70,3 +70,14 @@ func (r *reader) outputBound(k int, rows int64) (schema.Bound, bool) {
 	}
 	return r.scan.groupBound(r.unit.file, r.unit.group, k, rows)
 }
+
+// absentValue returns the value, in every row, of a column that the file lacks. That is NULL for a column that was
+// added after the file was written. A rollup has no times, so the planner puts a stand-in for them into its bounds.
+func (f *segmentFile) absentValue(c columnSpec) schema.Value {
+	if f.seg.IsRollup {
+		if b, ok := f.seg.Bound(c.id); ok {
+			return b.Min
+		}
+	}
+	return schema.NullValue(c.typ)
+}

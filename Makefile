@@ -301,7 +301,7 @@ bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROW
 	bin/assay bench rivals --track own --cold --runs 1 --rows $(BENCHROWS)
 	bin/assay bench hunt --only speed --seed $(SEED) --tables 4 --shrink 0
 
-bench-hospitals: build ## 2,000 hospitals and 32 analysts on one node (BENCHFLAGS); takes 10 to 20 minutes; results go to BENCHOUT
+bench-hospitals: build rivals ## 2,000 hospitals and 32 analysts on one node (BENCHFLAGS); takes 20 to 30 minutes; results go to BENCHOUT
 	bin/assay bench rivals --track hospitals --out $(BENCHOUT) $(BENCHFLAGS)
 
 profile: build rivals ## record the CPU profile that guides the compiler in make build; takes 7 to 15 minutes

@@ -30,8 +30,11 @@ track own --rows 16000000 --cold
 track same --rows 16000000 --cold
 track hospitals
 for n in 4 400; do
-	step hospitals-$n bin/assay bench rivals --track hospitals --hospitals $n --analysts 8 --out "$out/hospitals-$n"
+	step hospitals-$n bin/assay bench rivals --track hospitals --hospitals $n --analysts 8 --skip questions \
+		--out "$out/hospitals-$n"
 done
+step small-hospitals bin/assay bench rivals --track hospitals --hospitals 200 --months 13 --rows 7800000 --equal-sizes \
+	--skip yardsticks,pages --out "$out/small-hospitals"
 track load --rows 4000000 --engines assay,duckdb --queries L01,L02,L03,L04,L05,L06
 step keyed-load bin/assay bench rivals --track load --queries L07,L08 --runs 3 --out "$out/keyed-load"
 for name in tpch ssb groupby join; do track $name --engines assay,duckdb; done

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/bench/datagen"
 	"github.com/assaydb/assay/bench/engine"
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/storage/errs"
@@ -70,14 +71,13 @@ func (c *Config) Check() error {
 		return nil
 	}
 	if c.Track == hospitalsTrack {
-		return c.Hospitals.check()
+		if err := c.Hospitals.check(); err != nil {
+			return err
+		}
 	}
 	_, err := c.selectedQueries()
 	return err
 }
-
-// HasRivals reports whether a track can run other engines than Assay.
-func HasRivals(track string) bool { return track != hospitalsTrack }
 
 // selectedQueries returns the queries named in c.Queries, or by default all of the track's.
 func (c *Config) selectedQueries() ([]workload.Query, error) {
@@ -116,8 +116,10 @@ func (c *Config) suite() workload.Suite {
 		return workload.Untuned()
 	case "patients":
 		return workload.Patients()
-	case sizeTrack, hospitalsTrack:
+	case sizeTrack:
 		return workload.SortedResults()
+	case hospitalsTrack:
+		return workload.Hospitals(datagen.Delivery{Month: c.Hospitals.Months - 1}.Start())
 	case longData:
 		return workload.Vitals()
 	}
@@ -151,7 +153,8 @@ func (c *Config) setDefaults() {
 	}
 	if c.Track == hospitalsTrack {
 		c.Hospitals.Count = cmp.Or(c.Hospitals.Count, max(minHospitals, int(c.Rows/rowsPerHospital)))
-		c.Engines = []string{workload.Assay}
+		isNoRival := func(name string) bool { return name == workload.Assay || c.Hospitals.skips(stepQuestions) }
+		c.Engines = append([]string{workload.Assay}, slices.DeleteFunc(slices.Clone(c.Engines), isNoRival)...)
 		c.Flags = append([]string{"--mirror", "file://" + filepath.ToSlash(c.mirrorDir())}, c.Flags...)
 	}
 }

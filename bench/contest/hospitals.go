@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/bench/datagen"
@@ -14,7 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// hospitalsTrack is the platform of sizeTrack with many small hospitals and many analysts. It has no rivals.
+// hospitalsTrack is the platform of sizeTrack with many small hospitals and many analysts.
 const hospitalsTrack = "hospitals"
 
 // Hospitals is the shape of the track of that name.
@@ -23,7 +25,22 @@ type Hospitals struct {
 	Months   int
 	Analysts int
 	Idle     time.Duration // for which the node must write no new file to count as idle
+
+	EqualSizes bool     // instead of Zipf's law
+	Skip       []string // some of HospitalSteps
 }
+
+// The steps of the track that can be left out.
+const (
+	stepYardsticks = "yardsticks"
+	stepPages      = "pages"
+	stepQuestions  = "questions" // and all else that needs the rivals
+)
+
+// HospitalSteps returns the names that Hospitals.Skip takes.
+func HospitalSteps() []string { return []string{stepYardsticks, stepPages, stepQuestions} }
+
+func (h Hospitals) skips(step string) bool { return slices.Contains(h.Skip, step) }
 
 const (
 	rowsPerHospital = 6000
@@ -47,6 +64,12 @@ func (h Hospitals) check() error {
 	case h.Idle <= 0:
 		return errs.New(errs.Invalid, "bad-number", "the idle time must be positive")
 	}
+	for _, step := range h.Skip {
+		if !slices.Contains(HospitalSteps(), step) {
+			return errs.New(errs.Invalid, "bad-track", "the track has no step %q to skip; its steps are %s",
+				step, strings.Join(HospitalSteps(), ", "))
+		}
+	}
 	return nil
 }
 
@@ -62,8 +85,9 @@ type crowdedPlatform struct {
 
 // runHospitals lets the late yardsticks deliver last, so that the pages see only the hospitals that were asked for.
 func (r *runner) runHospitals(ctx context.Context) error {
-	r.result.About = "Hospitals of very different sizes deliver into a protected table that was set up from a " +
-		"sample, and analysts open the pages of different tests, one after another. The node has a mirror."
+	r.result.About = "Many hospitals deliver into a protected table that was set up from a sample, on a node with " +
+		"a mirror. An analyst asks under opt-outs, bypassing the cache of results. The rivals have that analyst's " +
+		"rows in one table, sorted by test and time."
 	r.result.Cold = "not measured"
 	shape := r.cfg.Hospitals
 	r.result.Platform = &report.Platform{Hospitals: shape.Count, Months: shape.Months, Analysts: shape.Analysts}
@@ -75,7 +99,10 @@ func (r *runner) runHospitals(ctx context.Context) error {
 	if err := os.MkdirAll(r.cfg.mirrorDir(), 0o700); err != nil { // it stays empty if a flag moves the mirror
 		return err
 	}
-	tail := datagen.NewLongTail(r.cfg.Rows, shape.Count, shape.Months, r.cfg.Seed)
+	tail := datagen.NewLongTail(r.cfg.Rows, datagen.TailShape{
+		Hospitals: shape.Count, Months: shape.Months, EqualSizes: shape.EqualSizes,
+		NoYardsticks: shape.skips(stepYardsticks),
+	}, r.cfg.Seed)
 	p := &crowdedPlatform{sizedPlatform: *r.newSizedPlatform(own, tail.Laboratories), tail: tail}
 	if err := p.prepare(ctx); err != nil {
 		return err
@@ -83,8 +110,18 @@ func (r *runner) runHospitals(ctx context.Context) error {
 	if err := p.loadAll(ctx); err != nil {
 		return err
 	}
-	if err := p.measurePages(ctx); err != nil {
-		return err
+	if !shape.skips(stepPages) {
+		if err := p.measurePages(ctx); err != nil {
+			return err
+		}
+	}
+	if !shape.skips(stepQuestions) {
+		if err := p.askIdleNode(ctx); err != nil {
+			return err
+		}
+		if err := p.measureInserts(ctx, tail.Month(tail.Months-1)); err != nil {
+			return err
+		}
 	}
 	if err := p.countRows(ctx); err != nil {
 		return err
@@ -105,16 +142,12 @@ func (p *crowdedPlatform) loadAll(ctx context.Context) error {
 	if err := p.measureYardsticks(ctx, p.tail.Early(), "early", ""); err != nil {
 		return err
 	}
-	for month := range p.tail.Months {
-		deliveries := p.tail.Month(month)
-		err := p.measure("all other hospitals' files", deliveries[0].Period(), func() error {
-			return p.deliverAll(ctx, deliveries)
-		})
-		if err != nil {
+	for month := range p.tail.Months - 1 {
+		if err := p.deliverMonth(ctx, p.tail.Month(month)); err != nil {
 			return err
 		}
 	}
-	idle, err := p.awaitIdle(ctx)
+	idle, err := p.loadLastMonth(ctx)
 	if err != nil {
 		return err
 	}
@@ -139,6 +172,41 @@ func (p *crowdedPlatform) loadAll(ctx context.Context) error {
 	data, mirror, err := p.diskUsage()
 	entry.DirBytes, result.Platform.Files, result.Platform.MirrorBytes = data.Bytes, data.Files, mirror.Bytes
 	return err
+}
+
+const monthOfFiles = "all other hospitals' files"
+
+func (p *crowdedPlatform) deliverMonth(ctx context.Context, deliveries []datagen.Delivery) error {
+	return p.measure(monthOfFiles, deliveries[0].Period(), func() error { return p.deliverAll(ctx, deliveries) })
+}
+
+// loadLastMonth begins and ends with an idle node, so that the month is charged its own background work and no other.
+// It returns the last idle interval.
+func (p *crowdedPlatform) loadLastMonth(ctx context.Context) (idle report.Activity, err error) {
+	deliver := p.deliverMonth
+	if !p.run.cfg.Hospitals.skips(stepQuestions) {
+		deliver = p.deliverAmidQuestions
+	}
+	if _, err := p.awaitIdle(ctx, "before the last month"); err != nil {
+		return idle, err
+	}
+	if err := p.loadRivals(ctx); err != nil {
+		return idle, err
+	}
+
+	result, deliveries := p.run.result, p.tail.Month(p.tail.Months-1)
+	earlierActivities, earlierRows := len(result.Activities), p.sentRows
+	if err := deliver(ctx, deliveries); err != nil {
+		return idle, err
+	}
+	idle, err = p.awaitIdle(ctx, "after the loads")
+
+	cost := &result.Platform.LastMonth
+	cost.Files, cost.Rows = len(deliveries), p.sentRows-earlierRows
+	for _, a := range result.Activities[earlierActivities:] {
+		cost.CPUSeconds += a.CPUSeconds
+	}
+	return idle, err
 }
 
 func (p *crowdedPlatform) deliverAll(ctx context.Context, deliveries []datagen.Delivery) error {
@@ -179,7 +247,7 @@ const backgroundWork = "background work"
 
 // awaitIdle leaves the node alone until an interval passes in which neither compaction nor the mirror adds a file. It
 // records the earlier intervals as background work, and returns the last.
-func (p *crowdedPlatform) awaitIdle(ctx context.Context) (report.Activity, error) {
+func (p *crowdedPlatform) awaitIdle(ctx context.Context, when string) (report.Activity, error) {
 	interval := p.run.cfg.Hospitals.Idle
 	wait := func() error {
 		select {
@@ -195,7 +263,7 @@ func (p *crowdedPlatform) awaitIdle(ctx context.Context) (report.Activity, error
 		return report.Activity{}, err
 	}
 	for start := time.Now(); time.Since(start) < maxBackgroundWork; {
-		a, waitErr := p.cost(report.Activity{Name: backgroundWork, When: "after the loads"}, wait)
+		a, waitErr := p.cost(report.Activity{Name: backgroundWork, When: when}, wait)
 		after, err := p.countFiles()
 		if err := errors.Join(waitErr, err); err != nil {
 			return a, err

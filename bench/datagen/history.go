@@ -35,9 +35,10 @@ type Delivery struct{ Hospital, Month int }
 func (d Delivery) Source() string { return fmt.Sprintf("H%04d", d.Hospital) }
 
 // Period returns the month, such as 2024-01.
-func (d Delivery) Period() string { return d.start().Format("2006-01") }
+func (d Delivery) Period() string { return d.Start().Format("2006-01") }
 
-func (d Delivery) start() time.Time {
+// Start returns the beginning of the month.
+func (d Delivery) Start() time.Time {
 	return time.Date(2024, time.Month(1+d.Month), 1, 0, 0, 0, 0, time.UTC)
 }
 
@@ -169,7 +170,7 @@ func (h History) drawMonth(d Delivery) *historyMonth {
 func (m *historyMonth) serial(n int) uint64 { return uint64(m.Month)*50_000_000 + uint64(n) }
 
 func (m *historyMonth) time(dst []byte, second uint64) []byte {
-	return append(m.start().Add(time.Duration(second)*time.Second).AppendFormat(dst, time.DateTime), ',')
+	return append(m.Start().Add(time.Duration(second)*time.Second).AppendFormat(dst, time.DateTime), ',')
 }
 
 func (m *historyMonth) results() (rows []encounter) {

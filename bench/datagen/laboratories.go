@@ -103,30 +103,33 @@ func (Laboratories) FrequentPatient() string { return patientNumber(0) }
 
 // WriteDelivery writes the file that a hospital sends.
 func (l Laboratories) WriteDelivery(w io.Writer, d Delivery) error {
-	return l.write(w, d, "patient", "", true)
+	return l.write(w, false, []Delivery{d}, func(Delivery, labSample) bool { return true })
 }
 
 // WriteKeyed writes the rows of a delivery that count at the end of the year, with the columns of Delivery.KeyedPath.
 func (l Laboratories) WriteKeyed(w io.Writer, d Delivery) error {
-	prefix := fmt.Sprintf("%s,%s,%[1]s/", d.Source(), d.Period())
-	return l.write(w, d, "_source,_period,_subject", prefix, d.Month == HistoryMonths-1)
+	return l.write(w, true, []Delivery{d}, func(d Delivery, s labSample) bool { return s.isLive(d, HistoryMonths) })
 }
 
-func (l Laboratories) write(w io.Writer, d Delivery, heading, prefix string, withSuperseded bool) error {
+// write writes the wanted samples of some deliveries as one file.
+func (l Laboratories) write(w io.Writer, keyed bool, all []Delivery, wanted func(Delivery, labSample) bool) error {
+	heading := "patient"
+	if keyed {
+		heading = "_source,_period,_subject"
+	}
 	out := bufio.NewWriterSize(w, 1<<20)
 	if _, err := out.WriteString(heading + "," + resultHeader + "\n"); err != nil {
 		return err
 	}
 
 	var lines []byte
-	for month := max(d.Month-1, 0); month <= d.Month; month++ {
-		for s := range l.samples(Delivery{d.Hospital, month}) {
-			isAmended := s.number%amendEvery == 0
-			wanted := isAmended
-			if month == d.Month {
-				wanted = !isAmended || withSuperseded
-			}
-			if !wanted {
+	for _, d := range all {
+		prefix := ""
+		if keyed {
+			prefix = fmt.Sprintf("%s,%s,%[1]s/", d.Source(), d.Period())
+		}
+		for s := range l.sent(d) {
+			if !wanted(d, s) {
 				continue
 			}
 			lines = s.appendLines(lines[:0], prefix, d)
@@ -138,6 +141,19 @@ func (l Laboratories) write(w io.Writer, d Delivery, heading, prefix string, wit
 	return out.Flush()
 }
 
+// sent yields the samples in a delivery's file: the amended ones of the month before, and then its own.
+func (l Laboratories) sent(d Delivery) iter.Seq[labSample] {
+	return func(yield func(labSample) bool) {
+		for month := max(d.Month-1, 0); month <= d.Month; month++ {
+			for s := range l.samples(Delivery{d.Hospital, month}) {
+				if (month == d.Month || s.isAmended()) && !yield(s) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // labSample is all that an amendment leaves as it was.
 type labSample struct {
 	number, firstResult, patient uint64
@@ -146,13 +162,24 @@ type labSample struct {
 	seed                         uint64
 }
 
+func (s labSample) isAmended() bool { return s.number%amendEvery == 0 }
+
+// isLive reports whether the sample's rows in a delivery still count once the hospital has sent so many months.
+func (s labSample) isLive(in Delivery, months int) bool {
+	isAmendment := s.taken.Before(in.Start())
+	return isAmendment || !s.isAmended() || in.Month == months-1
+}
+
+// hasOptedOut reports whether the sample's patient is among the OptOuts.
+func (s labSample) hasOptedOut() bool { return s.patient%optOutEvery == 1 }
+
 // samples yields the samples of a month in the order of time.
 func (l Laboratories) samples(d Delivery) iter.Seq[labSample] {
 	const seconds = 27 * 86_400
 	count := uint64(l.yearlyResults(d.Hospital)/HistoryMonths/resultsPerSample) + 1
 	return func(yield func(labSample) bool) {
 		m := historyMonth{Delivery: d, sampler: sampler{rand.NewPCG(mix(l.Seed), mix(uint64(d.Hospital<<8|d.Month)))}}
-		tail, start := tailAnalytes(), d.start()
+		tail, start := tailAnalytes(), d.Start()
 		results := 0
 		for n := range count {
 			s := labSample{

@@ -1,5 +1,7 @@
 package datagen
 
+import "io"
+
 // The yardsticks of a LongTail are hospitals of fixed sizes, so that the cost of their deliveries can be compared.
 const (
 	Yardsticks = 2 // deliver before all others, and as many of the same sizes deliver last
@@ -7,41 +9,77 @@ const (
 	largeYardstickResults, smallYardstickResults = 10_000, 100 // in a month
 )
 
+// TailShape describes a LongTail.
+type TailShape struct {
+	Hospitals int // including the early yardsticks, which they must outnumber
+	Months    int // that each hospital delivers; a yardstick delivers a year
+
+	EqualSizes   bool // instead of Zipf's law
+	NoYardsticks bool
+}
+
 // LongTail is Laboratories for many hospitals, of which a few are large and most are small.
 type LongTail struct {
 	Laboratories
-	Months int // that each hospital delivers; a yardstick delivers a year
+	Months int
+
+	hasYardsticks bool
 }
 
-// NewLongTail divides about so many results among the hospitals, which include the early yardsticks and must outnumber
-// them. The other hospitals' sizes follow Zipf's law with an offset of ten: the largest of 2,000 is 200 times the
-// smallest, while a handful are nearly equal.
-func NewLongTail(results int64, hospitals, months int, seed uint64) LongTail {
+// NewLongTail divides about so many results among the hospitals. Apart from the yardsticks, their sizes follow Zipf's
+// law with an offset of ten: the largest of 2,000 is 200 times the smallest, while a handful are nearly equal.
+func NewLongTail(results int64, shape TailShape, seed uint64) LongTail {
 	// Hospitals 0 and 1 are the early yardsticks, and 2 and 3 the late ones. Each pair thus has the same codes and
 	// units. In a small data set, the large one shrinks to a tenth of the results.
-	large := min(largeYardstickResults*HistoryMonths, results/10)
-	small := min(smallYardstickResults*HistoryMonths, large/10)
+	var large, small int64
+	others := shape.Hospitals
+	if !shape.NoYardsticks {
+		large = min(largeYardstickResults*HistoryMonths, results/10)
+		small = min(smallYardstickResults*HistoryMonths, large/10)
+		others -= Yardsticks
+	}
 	yearly := []int64{large, small, large, small}
 
-	weight := func(rank int) float64 { return 1 / float64(rank+10) }
+	weight := func(rank int) float64 {
+		if shape.EqualSizes {
+			return 1
+		}
+		return 1 / float64(rank+10)
+	}
 	total := 0.0
-	for rank := range hospitals - Yardsticks {
+	for rank := range others {
 		total += weight(rank)
 	}
-	othersYearly := float64(results-large-small) * HistoryMonths / float64(months)
-	for rank := range hospitals - Yardsticks {
+	othersYearly := float64(results-large-small) * HistoryMonths / float64(shape.Months)
+	for rank := range others {
 		yearly = append(yearly, int64(othersYearly*weight(rank)/total))
 	}
-	return LongTail{Laboratories{Results: results, Seed: seed, Sources: len(yearly), yearly: yearly}, months}
+	labs := Laboratories{Results: results, Seed: seed, Sources: len(yearly), yearly: yearly}
+	return LongTail{labs, shape.Months, !shape.NoYardsticks}
+}
+
+// WriteVisible writes the rows of some deliveries that an analyst sees after the last month, as one file with the
+// columns of Delivery.KeyedPath.
+func (l LongTail) WriteVisible(w io.Writer, deliveries []Delivery) error {
+	return l.write(w, true, deliveries, func(d Delivery, s labSample) bool {
+		months := l.Months
+		if d.Hospital < 2*Yardsticks {
+			months = HistoryMonths
+		}
+		return s.isLive(d, months) && !s.hasOptedOut()
+	})
 }
 
 // Early returns the year of each yardstick that delivers first.
-func (LongTail) Early() [][]Delivery { return yardstickYears(0) }
+func (l LongTail) Early() [][]Delivery { return l.yardstickYears(0) }
 
 // Late is Early for the yardsticks that deliver last, in the same order of sizes.
-func (LongTail) Late() [][]Delivery { return yardstickYears(Yardsticks) }
+func (l LongTail) Late() [][]Delivery { return l.yardstickYears(Yardsticks) }
 
-func yardstickYears(firstHospital int) [][]Delivery {
+func (l LongTail) yardstickYears(firstHospital int) [][]Delivery {
+	if !l.hasYardsticks {
+		return nil
+	}
 	years := make([][]Delivery, Yardsticks)
 	for i := range years {
 		for month := range HistoryMonths {

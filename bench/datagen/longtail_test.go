@@ -2,6 +2,9 @@ package datagen_test
 
 import (
 	"bytes"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,7 +14,7 @@ import (
 func TestLongTailHasTheSameRowsWithAnyNumberOfHospitals(t *testing.T) {
 	const results, months = 600_000, 3
 	for hospitals, leastSpread := range map[int]int64{4: 1, 400: 30} {
-		l := datagen.NewLongTail(results, hospitals, months, 1)
+		l := datagen.NewLongTail(results, datagen.TailShape{Hospitals: hospitals, Months: months}, 1)
 		sources, total := map[string]bool{}, int64(0)
 		batches := l.Early()
 		for month := range months {
@@ -38,6 +41,46 @@ func TestLongTailHasTheSameRowsWithAnyNumberOfHospitals(t *testing.T) {
 				t.Errorf("%s is not a new hospital of the size of %s", late.Source(), early.Source())
 			}
 		}
+	}
+}
+
+// The files of five years are applied here as a keyed table would: the last row of each result counts.
+func TestVisibleRowsAreTheLatestWithoutOptOuts(t *testing.T) {
+	shape := datagen.TailShape{Hospitals: 2, Months: 60, EqualSizes: true, NoYardsticks: true}
+	l := datagen.NewLongTail(2*60*200, shape, 1)
+	rowsOf := func(file *bytes.Buffer) []string { return strings.Split(strings.TrimSpace(file.String()), "\n")[1:] }
+	optOuts := rowsOf(bytes.NewBuffer(l.OptOuts()))
+
+	latest, results := map[string]string{}, int64(0)
+	var all []datagen.Delivery
+	for month := range l.Months {
+		for _, d := range l.Month(month) {
+			all, results = append(all, d), results+l.NewResults(d)
+			var file bytes.Buffer
+			if err := l.WriteDelivery(&file, d); err != nil {
+				t.Fatal(err)
+			}
+			for _, row := range rowsOf(&file) {
+				cells := strings.Split(row, ",")
+				keyed := fmt.Sprintf("%s,%s,%[1]s/%[3]s", d.Source(), d.Period(), row)
+				if slices.Contains(optOuts, d.Source()+","+cells[0]) {
+					keyed = ""
+				}
+				latest[d.Source()+cells[1]] = keyed
+			}
+		}
+	}
+	if len(all) != 120 || int64(len(latest)) != results || l.MonthlyResults(all[1].Hospital) != 200 || l.Early() != nil {
+		t.Fatalf("%d files have %d keys for %d results", len(all), len(latest), results)
+	}
+
+	var file bytes.Buffer
+	if err := l.WriteVisible(&file, all); err != nil {
+		t.Fatal(err)
+	}
+	want := slices.DeleteFunc(slices.Sorted(maps.Values(latest)), func(row string) bool { return row == "" })
+	if got := slices.Sorted(slices.Values(rowsOf(&file))); !slices.Equal(got, want) || len(want) == len(latest) {
+		t.Errorf("%d rows are visible, want %d of %d", len(got), len(want), len(latest))
 	}
 }
 

@@ -69,6 +69,13 @@ func (c *ClickHouse) CreateReplacing(t workload.Table, key string) error {
 		t.Name, t.ClickHouseColumns(), strings.Join(t.OrderBy, ", "), key))
 }
 
+// CreateSynced creates a sorted table whose inserts are on the disk before they return, as Assay's loads are.
+func (c *ClickHouse) CreateSynced(t workload.Table) error {
+	return c.Exec(fmt.Sprintf("CREATE TABLE %s (%s) ENGINE = MergeTree ORDER BY (%s) "+
+		"SETTINGS fsync_after_insert = 1, fsync_part_directory = 1",
+		t.Name, t.ClickHouseColumns(), strings.Join(t.OrderBy, ", ")))
+}
+
 // Insert adds CSV files to a table that exists.
 func (c *ClickHouse) Insert(t workload.Table, files []string, opts LoadOptions) error {
 	paths, err := absPaths(files)

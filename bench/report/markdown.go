@@ -53,7 +53,7 @@ func (r *Result) markdown(plot string) string {
 	writeMarkdownTable(&b, r.engineRows())
 	if len(r.Queries) > 0 {
 		b.WriteString("\n")
-		writeMarkdownTable(&b, r.queryRows())
+		writeMarkdownTable(&b, r.queryRows("query", r.Queries))
 	}
 
 	b.WriteString("\n")

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/storage/bytesize"
@@ -19,6 +20,70 @@ type Platform struct {
 	BytesWritten int64 `json:"bytes_written"` // by the loads and their background work
 	Files        int   `json:"files"`         // in the data directory
 	MirrorBytes  int64 `json:"mirror_bytes"`
+
+	// DuringLoads is Result.Queries with one more file of the last month before each run.
+	DuringLoads      []Query   `json:"during_loads,omitempty"`
+	ScoreDuringLoads *Score    `json:"score_during_loads,omitempty"`
+	LastMonth        MonthCost `json:"last_month,omitzero"`
+}
+
+// MonthCost is what one month's files cost, each loaded by itself.
+type MonthCost struct {
+	Files      int     `json:"files"`
+	Rows       int64   `json:"rows"`
+	CPUSeconds float64 `json:"cpu_seconds"` // Assay's, with the background work
+
+	// These are ClickHouse's CPU time for synced inserts and their merges, and the parts that were left.
+	InsertCPUSeconds float64 `json:"clickhouse_cpu_seconds,omitempty"`
+	Parts            int64   `json:"clickhouse_parts,omitempty"`
+}
+
+func (c MonthCost) String() string {
+	perFile := func(seconds float64) float64 { return 1000 * seconds / float64(c.Files) }
+	text := fmt.Sprintf("a file of the last month, %d rows on average: %.1f CPU ms with its background work",
+		c.Rows/int64(c.Files), perFile(c.CPUSeconds))
+	if c.InsertCPUSeconds == 0 || c.CPUSeconds == 0 {
+		return text
+	}
+	return text + fmt.Sprintf("; ClickHouse's synced INSERT with its merges (%s into %s) %.1f; ratio %.2f",
+		plural.Count(c.Files, "file"), plural.Count(c.Parts, "part"), perFile(c.InsertCPUSeconds),
+		c.InsertCPUSeconds/c.CPUSeconds)
+}
+
+// rivalLines compares Assay with the rivals, beyond the score of Result.Queries.
+func (r *Result) rivalLines() (lines []string) {
+	p := r.Platform
+	if p.ScoreDuringLoads != nil {
+		lines = append(lines, "during the loads, "+p.ScoreDuringLoads.String())
+	}
+	for _, q := range p.DuringLoads {
+		if q.State != StateOK {
+			lines = append(lines, fmt.Sprintf("during the loads, %s %s: %s", q.Name, q.State, q.Detail))
+		}
+	}
+	lines = slices.Concat(lines, plainRatioLine("after", r.Queries), plainRatioLine("during", p.DuringLoads))
+	if p.LastMonth.Files > 0 {
+		lines = append(lines, p.LastMonth.String())
+	}
+	return lines
+}
+
+// plainRatioLine sums up the ratios of CPU times as they were measured. Many of this track's questions take less than
+// the noise floor, which would hide both gains and losses.
+func plainRatioLine(when string, queries []Query) []string {
+	var ratios []float64
+	logs := 0.0
+	for _, q := range queries {
+		if q.CPURatio > 0 {
+			ratio := q.leastRivalCPU() / q.Times[assay].CPUMinMS
+			ratios, logs = append(ratios, ratio), logs+math.Log(ratio)
+		}
+	}
+	if len(ratios) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("CPU time %s the loads, without the floor and the cap: geometric mean %.2f, worst %.2f",
+		when, math.Exp(logs/float64(len(ratios))), slices.Min(ratios))}
 }
 
 // activityGroups collects the activities of one name and occasion, in the order in which the names first occur.
@@ -83,6 +148,7 @@ func (r *Result) platformLines() (lines []string) {
 	if p == nil {
 		return nil
 	}
+	lines = r.rivalLines()
 	for _, group := range r.activityGroups() {
 		a := group[0]
 		baseline := slices.DeleteFunc(slices.Clone(r.Activities), func(o Activity) bool {

@@ -38,3 +38,34 @@ func TestPlatformComparesLikeWithLike(t *testing.T) {
 		}
 	}
 }
+
+func TestPlatformHasRatiosDuringAndAfterTheLoads(t *testing.T) {
+	timed := func(own, rival float64) []report.Query {
+		q := report.Query{Name: "A01", State: report.StateOK}
+		q.Add("assay", own, own)
+		q.Add("duckdb", rival, rival)
+		return []report.Query{q}
+	}
+	r := report.Result{
+		Engines: []report.Engine{{Name: "assay", Bytes: 1}, {Name: "duckdb"}},
+		Queries: timed(1, 2),
+		Platform: &report.Platform{
+			DuringLoads: append(timed(20, 5), report.Query{Name: "A02", State: report.StateDiffers, Detail: "row 1"}),
+			LastMonth:   report.MonthCost{Files: 10, Rows: 30_000, CPUSeconds: 0.5, InsertCPUSeconds: 0.4, Parts: 2},
+		},
+	}
+	r.ComputeScore()
+	var out strings.Builder
+	if err := r.Table(&out); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"\n1 query: geometric mean 1.00", "during the loads, 1 query: geometric mean 0.25",
+		"during the loads, A02 differs: row 1", "after the loads, without the floor and the cap: geometric mean 2.00",
+		"3000 rows on average: 50.0 CPU ms", "(10 files into 2 parts) 40.0; ratio 0.80",
+	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is not in\n%s", want, &out)
+		}
+	}
+}

@@ -1,8 +1,11 @@
 package report
 
 import (
+	"fmt"
 	"math"
 	"slices"
+
+	"github.com/assaydb/assay/storage/plural"
 )
 
 const (
@@ -55,10 +58,17 @@ func Median(times []float64) float64 {
 
 // ComputeScore sets each query's ratios and the overall score. Score is nil unless both Assay and a rival ran.
 func (r *Result) ComputeScore() {
+	r.Score = scoreOf(r.Queries)
+	if p := r.Platform; p != nil {
+		p.ScoreDuringLoads = scoreOf(p.DuringLoads)
+	}
+}
+
+func scoreOf(queries []Query) *Score {
 	var wall, cpu []float64
 	score := &Score{Worst: math.Inf(1), CPUWorst: math.Inf(1)}
-	for i := range r.Queries {
-		q := &r.Queries[i]
+	for i := range queries {
+		q := &queries[i]
 		q.computeRatios()
 		if q.Ratio > 0 {
 			wall = append(wall, q.Ratio)
@@ -74,15 +84,14 @@ func (r *Result) ComputeScore() {
 		}
 	}
 
-	r.Score = nil
 	if len(wall) == 0 {
-		return
+		return nil
 	}
 	if len(cpu) == 0 {
 		score.CPUWorst = 0
 	}
 	score.Queries, score.Geomean, score.CPU = len(wall), Geomean(wall), Geomean(cpu)
-	r.Score = score
+	return score
 }
 
 func (q *Query) computeRatios() {
@@ -92,7 +101,7 @@ func (q *Query) computeRatios() {
 		return
 	}
 
-	wall, cpu := math.Inf(1), math.Inf(1)
+	wall := math.Inf(1)
 	for name, t := range q.Times {
 		if name == assay || len(t.HotMS) == 0 {
 			continue
@@ -100,17 +109,30 @@ func (q *Query) computeRatios() {
 		if t.MinMS < wall || t.MinMS == wall && name < q.Fastest {
 			wall, q.Fastest = t.MinMS, name
 		}
-		if t.CPUMinMS > 0 {
-			cpu = min(cpu, t.CPUMinMS)
-		}
 	}
 
 	if !math.IsInf(wall, 1) {
 		q.Ratio = Ratio(wall, own.MinMS)
 	}
-	if !math.IsInf(cpu, 1) && own.CPUMinMS > 0 {
+	if cpu := q.leastRivalCPU(); cpu > 0 && own.CPUMinMS > 0 {
 		q.CPURatio = Ratio(cpu, own.CPUMinMS)
 	}
+}
+
+// leastRivalCPU returns the least CPU time of any rival in milliseconds, or 0 if it is unknown.
+func (q *Query) leastRivalCPU() (least float64) {
+	for name, t := range q.Times {
+		if name != assay && t.CPUMinMS > 0 && (least == 0 || t.CPUMinMS < least) {
+			least = t.CPUMinMS
+		}
+	}
+	return least
+}
+
+func (s *Score) String() string {
+	return fmt.Sprintf("%s: geometric mean %.2f times as fast as the fastest rival of each (CPU time %.2f); "+
+		"worst %.2f in %s (CPU %.2f in %s)",
+		plural.Count(s.Queries, "query"), s.Geomean, s.CPU, s.Worst, s.WorstIn, s.CPUWorst, s.CPUIn)
 }
 
 // Add records one hot run of an engine and updates the ratios.

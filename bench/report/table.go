@@ -20,9 +20,14 @@ func (r *Result) Table(w io.Writer) error {
 	writeRows(t, r.engineRows())
 	fmt.Fprintln(t)
 	if len(r.Queries) > 0 {
-		writeRows(t, r.queryRows())
+		writeRows(t, r.queryRows("query", r.Queries))
 	}
-	if r.Platform != nil {
+	if p := r.Platform; p != nil {
+		if len(p.DuringLoads) > 0 {
+			fmt.Fprintln(t)
+			writeRows(t, r.queryRows("during the loads", p.DuringLoads))
+			fmt.Fprintln(t)
+		}
 		writeRows(t, r.platformRows())
 	} else if len(r.Activities) > 0 {
 		fmt.Fprintln(t)
@@ -96,14 +101,14 @@ func (r *Result) engineRows() [][]string {
 }
 
 // queryRows is the table of the queries: best hot, CPU and cold times of each engine, and the ratios.
-func (r *Result) queryRows() [][]string {
-	head := []string{"query"}
+func (r *Result) queryRows(title string, queries []Query) [][]string {
+	head := []string{title}
 	for _, e := range r.activeEngines() {
 		head = append(head, e+" ms", "CPU ms", "cold ms")
 	}
 
 	rows := [][]string{append(head, "ratio", "CPU ratio")}
-	for _, q := range r.Queries {
+	for _, q := range queries {
 		row := []string{q.Name}
 		for _, e := range r.activeEngines() {
 			row = append(row, timeCells(q.Times[e])...)
@@ -137,10 +142,8 @@ func (r *Result) activeEngines() []string {
 // summaryLines returns the text printed below the tables.
 func (r *Result) summaryLines() []string {
 	var lines []string
-	if s := r.Score; s != nil {
-		lines = append(lines, fmt.Sprintf("%s: geometric mean %.2f times as fast as the fastest rival of "+
-			"each (CPU time %.2f); worst %.2f in %s (CPU %.2f in %s)", plural.Count(s.Queries, "query"), s.Geomean,
-			s.CPU, s.Worst, s.WorstIn, s.CPUWorst, s.CPUIn))
+	if r.Score != nil {
+		lines = append(lines, r.Score.String())
 	}
 	if cold := r.coldRatios(); len(cold) > 0 {
 		lines = append(lines,

@@ -71,7 +71,7 @@ func StudyViews(engine string) []string {
 		statements = append(statements,
 			fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM all_%[1]s WHERE _subject IN %s", t.Name, list))
 	}
-	return append(statements, standardView(engine))
+	return append(statements, StandardView(engine))
 }
 
 // AnalystCohort has two criteria, in the codes of the standard view.
@@ -99,11 +99,12 @@ func AnalystViews(engine string) []string {
 	return []string{
 		`CREATE VIEW labs AS SELECT * FROM all_labs
 		WHERE _subject NOT IN (SELECT source || '/' || patient FROM opt_outs)`,
-		standardView(engine),
+		StandardView(engine),
 	}
 }
 
-func standardView(engine string) string {
+// StandardView returns the statement that gives a rival labs_standard, over labs and labs_mapping.
+func StandardView(engine string) string {
 	settings := ""
 	if engine == ClickHouse {
 		settings = outerNulls

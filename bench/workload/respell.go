@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// respell writes the calls of the suite Patients that a rival lacks, or means otherwise, in its own words.
+// respell writes the calls of Patients and Hospitals that a rival lacks, or means otherwise, in its own words.
 func respell(sql, engine string) string {
 	for _, call := range []struct{ own, duckDB, clickHouse string }{
 		{
@@ -21,6 +21,13 @@ func respell(sql, engine string) string {
 			"",
 		},
 		{"value_best__comparator", "value__comparator", ""},
+		// Of decimals, DuckDB cuts a percentile to their scale, and ClickHouse computes none.
+		{
+			"PERCENTILE_CONT(value, ?)", "quantile_cont(CAST(value AS DOUBLE), $1)",
+			"quantileExactInclusive($1)(toFloat64(value))",
+		},
+		{"MEDIAN(value)", "$0", "quantileExactInclusive(0.5)(toFloat64(value))"},
+		{"DATE_FORMAT(", "strftime(", "formatDateTime("},
 		{"PERCENTILE_CONT(?, ?)", "quantile_cont($1, $2)", "quantileExactInclusive($2)($1)"},
 		{"PERCENTILE_SIGN(?, ?)", signOf("quantile_cont(%s, $2)"), signOf("quantileExactInclusive($2)(%s)")},
 		{"MEDIAN(?)", "$0", "quantileExactInclusive(0.5)($1)"},

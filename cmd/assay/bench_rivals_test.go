@@ -62,6 +62,7 @@ func TestBenchRivals(t *testing.T) {
 	for track, queries := range map[string]int{
 		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 8,
 		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25, "patients-size": 23,
+		"hospitals": 21,
 	} {
 		checkResult(t, results, track, queries)
 	}
@@ -108,6 +109,12 @@ func checkResult(t *testing.T, dir, track string, queries int) {
 	}
 	if track == "patients" && (len(r.Readers) != 2 || r.Readers[1].PerSecond <= 0) {
 		t.Errorf("the dashboard's readers: %+v", r.Readers)
+	}
+	if p := r.Platform; p != nil {
+		if len(p.DuringLoads) != queries || p.ScoreDuringLoads == nil || p.LastMonth.Parts == 0 {
+			t.Errorf("%d queries during the loads, and the last month is %#v", len(p.DuringLoads), p.LastMonth)
+		}
+		r.Queries = append(r.Queries, p.DuringLoads...)
 	}
 	for _, q := range r.Queries {
 		if q.State != report.StateOK {
@@ -169,7 +176,7 @@ func benchAlone(t *testing.T, args ...string) *report.Result {
 
 func TestBenchHospitals(t *testing.T) {
 	r := benchAlone(t, "--track", "hospitals", "--rows", "12000", "--hospitals", "5", "--months", "2",
-		"--analysts", "3", "--idle", "50ms")
+		"--analysts", "3", "--idle", "50ms", "--queries", "A01,A02", "--runs", "2")
 
 	times := map[string]int{}
 	for _, a := range r.Activities {
@@ -206,6 +213,25 @@ func TestBenchHospitals(t *testing.T) {
 	}
 }
 
+func TestBenchHospitalsWithoutTheSlowSteps(t *testing.T) {
+	r := benchAlone(t, "--track", "hospitals", "--rows", "4000", "--hospitals", "4", "--months", "2", "--equal-sizes",
+		"--skip", "yardsticks,pages", "--idle", "50ms", "--queries", "A02", "--runs", "3")
+	for _, a := range r.Activities {
+		if a.Name != "all other hospitals' files" && a.Name != "background work" && a.Name != "idle node" {
+			t.Errorf("it has measured %s", a)
+		}
+	}
+	p := r.Platform
+	if r.Data.Files != 8 || p.LastMonth.Files != 4 || p.LastMonth.Rows < 1600 || p.LastMonth.Rows > 2400 {
+		t.Errorf("%d files, of which the last month has %#v", r.Data.Files, p.LastMonth)
+	}
+	for _, queries := range [][]report.Query{r.Queries, p.DuringLoads} {
+		if len(queries) != 1 || len(queries[0].Times["assay"].HotMS) != 3 {
+			t.Errorf("queries %+v", queries)
+		}
+	}
+}
+
 // The track itself checks that the amending month has replaced its results.
 func TestBenchKeyedLoad(t *testing.T) {
 	r := benchAlone(t, "--track", "load", "--queries", "L08", "--rows", "2000", "--runs", "1")
@@ -224,6 +250,7 @@ func TestBenchRivalsRefuses(t *testing.T) {
 		{"rivals", "--track", "hospitals", "--months", "0"},
 		{"rivals", "--track", "hospitals", "--analysts", "33"},
 		{"rivals", "--track", "hospitals", "--idle", "0"},
+		{"rivals", "--track", "hospitals", "--skip", "loads"},
 		{"rivals", "--page", "x.md"},
 		{"rivals", "-o", "xml"},
 		{"catalog", "--runs", "0"},

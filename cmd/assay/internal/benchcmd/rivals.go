@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/bench/contest"
 	"github.com/assaydb/assay/bench/report"
 	"github.com/assaydb/assay/bench/rival"
+	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/spf13/cobra"
 )
@@ -55,9 +56,11 @@ Tracks:
                any number of results, streamed into a table that is set up from a sample. An analyst
                opens dashboards, searches and counts a cohort, and again after a delivery and an
                opt-out; also with a tenth of the rows, to show the growth
-  hospitals    Assay alone: 2,000 hospitals, most of them small, deliver into that table, and 32
-               analysts open the pages of different tests. Reports the CPU time of deliveries early
-               and late, of pages and of an idle node, and memory and disk; takes 10 to 20 minutes
+  hospitals    2,000 hospitals, most of them small, deliver into that table. An analyst asks 21
+               ordinary questions (A01 to A21) during the last month's loads and after them, and a
+               file is compared with ClickHouse's synced INSERT. 32 analysts open the pages of
+               different tests. Also reports the CPU time of deliveries early and late and of an
+               idle node, and memory and disk; takes 20 to 30 minutes
   load         time until a CSV is durable, verified and queryable, against DuckDB's COPY to Parquet
                (L01 to L03 LabBench, L04 wide, L05 untuned, L06 long data; L07 a first month and
                L08 an amending one in the recommended table, which has a key and is sorted)
@@ -82,6 +85,10 @@ and ratios are capped at 10 in means.`,
 	fl.IntVar(&shape.Count, "hospitals", 0,
 		"hospitals that share the rows in the hospitals track (default one for each 6,000 rows)")
 	fl.IntVar(&shape.Months, "months", 3, "months over which the hospitals track spreads its rows")
+	fl.BoolVar(&shape.EqualSizes, "equal-sizes", false,
+		"give all hospitals of the hospitals track the same size (default Zipf's law)")
+	fl.StringSliceVar(&shape.Skip, "skip", nil,
+		"steps of the hospitals track to leave out: "+strings.Join(contest.HospitalSteps(), ", "))
 	fl.IntVar(&shape.Analysts, "analysts", 32, "analysts in the hospitals track")
 	fl.DurationVar(&shape.Idle, "idle", 65*time.Second,
 		"time for which the hospitals track watches an idle node; should exceed the node's compact-every")
@@ -135,7 +142,7 @@ func (bc benchCmd) rivals(ctx context.Context, f *rivalFlags) error {
 	}
 	defer cleanup()
 
-	if slices.ContainsFunc(f.tracks, contest.HasRivals) {
+	if slices.ContainsFunc(cfg.Engines, func(name string) bool { return name != workload.Assay }) {
 		if err := bc.findRivals(ctx, cfg); err != nil {
 			return err
 		}
@@ -173,7 +180,11 @@ func (bc benchCmd) runTracks(ctx context.Context, f *rivalFlags) error {
 			return fmt.Errorf("track %s: %w", track, err)
 		}
 
-		for _, q := range r.Queries {
+		compared := r.Queries
+		if r.Platform != nil {
+			compared = slices.Concat(compared, r.Platform.DuringLoads)
+		}
+		for _, q := range compared {
 			if q.State == report.StateDiffers {
 				differ = append(differ, track+" "+q.Name)
 			}

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 func newTimedLabs(t *testing.T) *countedLabs {
@@ -101,6 +103,22 @@ func TestRollupsOfMissingAndMixedTimes(t *testing.T) {
 		sql := fmt.Sprintf("SELECT %s, SUM(value) FROM labs GROUP BY %[1]s", key)
 		l.as("ana").expectAsFromRows("a compaction", planner.Request{SQL: sql})
 	}
+}
+
+func TestRollupsOfDailyDeliveries(t *testing.T) {
+	l := newCountedLabs(openSite(t, map[string]string{"rollups": "always", "compact": "off"}), 1, labsShape{})
+	_, err := l.node.Rewriter().Retype(l.ctx, &rewrite.RetypeRequest{Table: "labs", Column: "taken", Type: schema.TypeDate})
+	l.must(err)
+	l.sendTimes("H0", "2025-01", "2025-01-03")
+	l.sendTimes("H1", "2025-01", "2025-01-04")
+	l.sendTimes("H2", "2025-01", "2025-01-03", "2025-01-04")
+	l.count()
+
+	const byDay = "SELECT taken, COUNT(*) FROM labs GROUP BY 1"
+	l.expect(byDay, "2025-01-03,200 | 2025-01-04,200", "")
+	l.expectByTime("-08:00", byDay, 2, 1)
+	l.expectByTime("", "SELECT test, MAX(taken) FROM labs WHERE taken IN ('2025-01-04', '2025-01-09') GROUP BY 1", 1, 1)
+	l.expectByTime("", "SELECT MONTH(taken), SUM(value) FROM labs GROUP BY 1", 3, 0)
 }
 
 func TestRollupsOfCompactedMonths(t *testing.T) {

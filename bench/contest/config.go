@@ -119,7 +119,7 @@ func (c *Config) suite() workload.Suite {
 	case sizeTrack:
 		return workload.SortedResults()
 	case hospitalsTrack:
-		return workload.Hospitals(datagen.Delivery{Month: c.Hospitals.Months - 1}.Start())
+		return workload.Hospitals(datagen.LastMonth(c.Hospitals.Months))
 	case longData:
 		return workload.Vitals()
 	}

@@ -91,6 +91,9 @@ func (r *runner) runHospitals(ctx context.Context) error {
 	r.result.Cold = "not measured"
 	shape := r.cfg.Hospitals
 	r.result.Platform = &report.Platform{Hospitals: shape.Count, Months: shape.Months, Analysts: shape.Analysts}
+	if shape.skips(stepPages) {
+		r.result.Platform.Analysts = 1
+	}
 
 	own, ok := r.engines[0].(*engine.Assay)
 	if !ok {

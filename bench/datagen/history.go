@@ -29,7 +29,11 @@ type History struct {
 }
 
 // Delivery names the files of one hospital and month, which both count from 0.
-type Delivery struct{ Hospital, Month int }
+type Delivery struct {
+	Hospital, Month int
+
+	yearsEarlier int // by which month 0 precedes January 2024
+}
 
 // Source returns the hospital's code.
 func (d Delivery) Source() string { return fmt.Sprintf("H%04d", d.Hospital) }
@@ -39,7 +43,7 @@ func (d Delivery) Period() string { return d.Start().Format("2006-01") }
 
 // Start returns the beginning of the month.
 func (d Delivery) Start() time.Time {
-	return time.Date(2024, time.Month(1+d.Month), 1, 0, 0, 0, 0, time.UTC)
+	return time.Date(2024-d.yearsEarlier, time.Month(1+d.Month), 1, 0, 0, 0, 0, time.UTC)
 }
 
 // Path returns the file that the hospital sends.
@@ -57,7 +61,7 @@ func (d Delivery) KeyedPath(dir, table string) string {
 func Deliveries(first, end int) (all []Delivery) {
 	for month := first; month < end; month++ {
 		for hospital := range HistoryHospitals {
-			all = append(all, Delivery{hospital, month})
+			all = append(all, Delivery{Hospital: hospital, Month: month})
 		}
 	}
 	return all

@@ -49,7 +49,7 @@ func (l Laboratories) Hospitals() int {
 func (l Laboratories) Year() (all []Delivery) {
 	for month := range HistoryMonths {
 		for hospital := range l.Hospitals() {
-			all = append(all, Delivery{hospital, month})
+			all = append(all, Delivery{Hospital: hospital, Month: month})
 		}
 	}
 	return all
@@ -145,7 +145,7 @@ func (l Laboratories) write(w io.Writer, keyed bool, all []Delivery, wanted func
 func (l Laboratories) sent(d Delivery) iter.Seq[labSample] {
 	return func(yield func(labSample) bool) {
 		for month := max(d.Month-1, 0); month <= d.Month; month++ {
-			for s := range l.samples(Delivery{d.Hospital, month}) {
+			for s := range l.samples(Delivery{d.Hospital, month, d.yearsEarlier}) {
 				if (month == d.Month || s.isAmended()) && !yield(s) {
 					return
 				}

@@ -1,6 +1,9 @@
 package datagen
 
-import "io"
+import (
+	"io"
+	"time"
+)
 
 // The yardsticks of a LongTail are hospitals of fixed sizes, so that the cost of their deliveries can be compared.
 const (
@@ -83,7 +86,7 @@ func (l LongTail) yardstickYears(firstHospital int) [][]Delivery {
 	years := make([][]Delivery, Yardsticks)
 	for i := range years {
 		for month := range HistoryMonths {
-			years[i] = append(years[i], Delivery{firstHospital + i, month})
+			years[i] = append(years[i], l.delivery(firstHospital+i, month))
 		}
 	}
 	return years
@@ -92,10 +95,18 @@ func (l LongTail) yardstickYears(firstHospital int) [][]Delivery {
 // Month returns the deliveries of all hospitals but the yardsticks.
 func (l LongTail) Month(month int) (all []Delivery) {
 	for hospital := 2 * Yardsticks; hospital < l.Hospitals(); hospital++ {
-		all = append(all, Delivery{hospital, month})
+		all = append(all, l.delivery(hospital, month))
 	}
 	return all
 }
+
+// delivery moves a long history back, so that it ends by 2025. Samples from the future would get warnings.
+func (l LongTail) delivery(hospital, month int) Delivery {
+	return Delivery{hospital, month, max(0, (l.Months-1)/12-1)}
+}
+
+// LastMonth returns the beginning of the last of so many months of a LongTail.
+func LastMonth(months int) time.Time { return LongTail{Months: months}.delivery(0, months-1).Start() }
 
 // MonthlyResults returns the size for which a hospital's files are drawn.
 func (l LongTail) MonthlyResults(hospital int) int64 { return l.yearly[hospital] / HistoryMonths }

@@ -74,6 +74,10 @@ func TestVisibleRowsAreTheLatestWithoutOptOuts(t *testing.T) {
 		t.Fatalf("%d files have %d keys for %d results", len(all), len(latest), results)
 	}
 
+	if last := all[len(all)-1]; last.Period() != "2025-12" || !last.Start().Equal(datagen.LastMonth(l.Months)) {
+		t.Errorf("the last month is %s", last.Period())
+	}
+
 	var file bytes.Buffer
 	if err := l.WriteVisible(&file, all); err != nil {
 		t.Fatal(err)

@@ -65,8 +65,8 @@ func writeRows(t *tabwriter.Writer, rows [][]string) {
 
 func (r *Result) heading() string {
 	if p := r.Platform; p != nil {
-		return fmt.Sprintf("%s: %d rows, %d hospitals, %s, %d analysts, %s", r.Track, r.Data.Rows, p.Hospitals,
-			plural.Count(p.Months, "month"), p.Analysts, plural.Count(r.Threads, "thread"))
+		return fmt.Sprintf("%s: %d rows, %d hospitals, %s, %s, %s", r.Track, r.Data.Rows, p.Hospitals,
+			plural.Count(p.Months, "month"), plural.Count(p.Analysts, "analyst"), plural.Count(r.Threads, "thread"))
 	}
 	return fmt.Sprintf("%s: %d rows, %s, %s of each engine in turn", r.Track, r.Data.Rows,
 		plural.Count(r.Threads, "thread"), plural.Count(r.Runs, "hot run"))

@@ -129,7 +129,7 @@ func (s *rollupScan) findNeeds(layout rollup.Layout, ofOutput []inputNeed) (obst
 		read = append(read, expr.Columns(rest)...)
 	}
 	slices.Sort(read)
-	scansEmitTimes := s.snap.Level().Covers(catalog.LevelSeven) // a node of release 0.6 would emit NULL
+	scansEmitTimes := s.snap.ExcludesLastRelease() // a node of release 0.6 would emit NULL
 	for _, column := range slices.Compact(read) {
 		id := n.Columns[column]
 		switch field := logical.ColumnField(n.Table, id); {

@@ -26,7 +26,8 @@ func (n *Node) openEraser(ctx context.Context) error {
 		Failures:  &n.failures,
 
 		Local: erase.Local{
-			Engine: n.engine, Upkeep: n.upkeep, Jobs: n.jobs, Uploads: n.uploads, Inboxes: n.inboxes, Indexer: n.indexer,
+			Engine: n.engine, Upkeep: n.upkeep, Jobs: n.jobs, Uploads: n.uploads, Inboxes: n.inboxes,
+			Indexer: n.indexer,
 		},
 	}
 	if n.mirror != nil {

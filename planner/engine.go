@@ -44,6 +44,8 @@ type Scatter interface {
 	Nodes() int
 	// ReadsWholeSources reports whether it pays to give each source of some scans to one node.
 	ReadsWholeSources(scans []*fragment.Scan) bool
+	// ReadsOwnFiles reports whether a plan may name files that only this node has.
+	ReadsOwnFiles() bool
 }
 
 // Config configures an Engine. Catalog and Scatter are required.

@@ -33,6 +33,8 @@ func (c *canned) Nodes() int { return c.nodes }
 
 func (*canned) ReadsWholeSources([]*fragment.Scan) bool { return false }
 
+func (*canned) ReadsOwnFiles() bool { return false }
+
 func (c *canned) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error) {
 	return &canned{batches: c.batches, ctx: ctx, fields: p.Fields}, nil
 }

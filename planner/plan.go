@@ -154,7 +154,7 @@ func (s *execution) planPhysical(tree logical.Node) (_ *physical.Plan, err error
 		WholeSources:     s.wholeSources(debug),
 		Rollups:          s.rollupOptions(debug),
 	}
-	if s.rollupUse != noRollups && !debug.NoIndex && !debug.NoRules {
+	if s.rollupUse != noRollups && !debug.NoIndex && !debug.NoRules && s.scatter.ReadsOwnFiles() {
 		opts.Index = s.index
 	}
 	if s.statistics != nil {

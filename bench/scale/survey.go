@@ -227,6 +227,9 @@ func (c *Capture) Nodes() int { return c.NodeCount }
 // ReadsWholeSources is false, as for hot segments in a large cluster.
 func (*Capture) ReadsWholeSources([]*fragment.Scan) bool { return false }
 
+// ReadsOwnFiles implements planner.Scatter.
+func (*Capture) ReadsOwnFiles() bool { return false }
+
 // errCaptured aborts a statement once its plan is recorded.
 var errCaptured = errors.New("plan captured")
 

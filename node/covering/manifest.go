@@ -66,7 +66,9 @@ func (x *Indexer) readManifests(table uint32) (files []*file) {
 			files = append(files, f)
 		}
 	}
-	slices.SortFunc(files, func(a, b *file) int { return cmp.Or(cmp.Compare(b.Index, a.Index), compareIDs(b.ID, a.ID)) })
+	slices.SortFunc(files, func(a, b *file) int {
+		return cmp.Or(cmp.Compare(b.Index, a.Index), compareIDs(b.ID, a.ID))
+	})
 	return files
 }
 

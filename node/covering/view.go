@@ -79,7 +79,7 @@ func (v *view) appendFile(f *file, seg *schema.Segment) {
 	v.Files = append(v.Files, physical.IndexFile{Segment: seg, ColumnBytes: f.ColumnBytes})
 }
 
-// resolve finds out which parts of a new file are live. It returns false if the file is out of date, or repeats another.
+// resolve finds out which parts of a new file are live. It returns false if the file is outdated or repeats another.
 func (v *view) resolve(f *file) (_ *schema.Segment, fits bool) {
 	if f.Layout != v.layout || f.Epoch != v.snap.Epoch() || f.Index > v.snap.Index() {
 		return nil, false

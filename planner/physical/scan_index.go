@@ -116,7 +116,8 @@ func seeksInIndex(s *fragment.Scan) bool {
 			other += seg.Rows
 		}
 	}
-	return indexed > other && len(s.Table.SortBy) > 0 && namesValues(s.Filter, slices.Index(s.Columns, s.Table.SortBy[0]))
+	order := s.Table.SortBy
+	return indexed > other && len(order) > 0 && namesValues(s.Filter, slices.Index(s.Columns, order[0]))
 }
 
 // indexFiles returns the files that the builder's scan reads, before pruning.
@@ -127,8 +128,8 @@ func (b *builder) indexFiles() []IndexFile {
 	return b.index.Files
 }
 
-// OtherSegments is catalog.Snapshot.SegmentsWhere for the rows that the index lacks. In the segments that it yields, the
-// parts that the index holds are not live.
+// OtherSegments is catalog.Snapshot.SegmentsWhere for the rows that the index lacks. In the segments that it yields,
+// the parts that the index holds are not live.
 func (x *CoveringIndex) OtherSegments(
 	snap *catalog.Snapshot, table uint32, keep func(*catalog.GroupStats) bool,
 ) iter.Seq[*schema.Segment] {

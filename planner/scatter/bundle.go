@@ -35,6 +35,7 @@ type sourceSet struct {
 	rows     int64
 	hotRows  int64   // in the segments that some node stores; any node can read the others
 	stored   []int64 // those of hotRows that each node stores
+	hasIndex bool    // a file of the coordinator's covering index is among its segments
 	bundle   int
 }
 
@@ -133,6 +134,7 @@ func (m *sourceMap) add(seg *schema.Segment, nodes int) *sourceSet {
 
 	set.segments++
 	set.rows += seg.Rows
+	set.hasIndex = set.hasIndex || seg.IsIndex
 	if m.holders = m.view.Holders(seg, m.holders[:0]); len(m.holders) > 0 {
 		set.hotRows += seg.Rows
 	}
@@ -158,6 +160,7 @@ func (m *sourceMap) unite(a, b *sourceSet) *sourceSet {
 	a.segments += b.segments
 	a.rows += b.rows
 	a.hotRows += b.hotRows
+	a.hasIndex = a.hasIndex || b.hasIndex
 	for n := range a.stored {
 		a.stored[n] += b.stored[n]
 	}
@@ -191,6 +194,9 @@ func (m *sourceMap) assign(nodes []Transport) (skew float64) {
 // chooseNode picks among the nodes that store most of the set. It ranks those with room by rendezvous hashing, so that
 // the next query finds the set cached, whichever node coordinates it.
 func (s *sourceSet) chooseNode(nodes []Transport, load []int64, room int64) int {
+	if s.hasIndex { // no other node can read it
+		return 0
+	}
 	most, seed := slices.Max(s.stored), xxh3.HashString(s.sources[0])
 	excess := func(n int) int64 { return max(load[n]+s.rows-room, 0) }
 	rank := func(n int) uint64 { return xxh3.HashStringSeed(nodes[n].Node(), seed) }

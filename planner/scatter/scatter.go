@@ -63,6 +63,12 @@ func New(c Config) *Scatter {
 // Nodes returns the number of nodes currently available to a query.
 func (s *Scatter) Nodes() int { return len(s.cluster.View().Nodes()) }
 
+// ReadsOwnFiles reports whether tasks can run in this process, and so read files that only this node has.
+func (s *Scatter) ReadsOwnFiles() bool {
+	nodes := s.cluster.View().Nodes()
+	return len(nodes) > 0 && nodes[0] == Transport(s.local)
+}
+
 // addLoad adjusts the bytes assigned to a node and returns the new total.
 func (s *Scatter) addLoad(node string, bytes int64) int64 {
 	s.mu.Lock()

@@ -22,8 +22,8 @@ func (s *Snapshot) groupsOfSources(table uint32, sources []string) []groupPositi
 	return s.groupsOfDeliveries(keysNamed(&s.state.bySource, table, sources))
 }
 
-// groupsOfDeliveries lists, by partition and age, the groups that may have rows of some deliveries: their own, and those
-// of the entries that have merged or lent those rows. It leaves out shelves.
+// groupsOfDeliveries lists, by partition and age, the groups that may have rows of some deliveries: their own, and
+// those of the entries that have merged or lent those rows. It leaves out shelves.
 func (s *Snapshot) groupsOfDeliveries(owners []entryKey) (groups []groupPosition) {
 	for _, k := range owners {
 		owners = append(owners, s.state.hostsOf(k)...)

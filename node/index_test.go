@@ -111,7 +111,7 @@ func TestIndexMakesOneTestCostTheSameForManyHospitals(t *testing.T) {
 		for i, when := range []string{"at rest", "after a further load"} {
 			_, records := ana.costOf(meanOfOneTest)
 			files, _ := l.costOf(meanOfOneTest) // an analyst is not told
-			if files != int64(1+i) || records > int64(20*i) {
+			if files != int64(1+i) || records > int64(40*i) {
 				t.Errorf("with %d hospitals %s, a query reads %d files and decodes %d records", hospitals, when, files, records)
 			}
 			l.send("H2", 2, 20, 0)

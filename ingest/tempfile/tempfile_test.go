@@ -31,7 +31,8 @@ func TestFileReadsBackWhatWasWritten(t *testing.T) {
 		size := rapid.SampledFrom([]int{1, 100, tempfile.MemoryBytes / 2, tempfile.MemoryBytes - 1})
 		for range rapid.IntRange(0, 4).Draw(rt, "writes") {
 			data := bytes.Repeat([]byte{rapid.ByteMin(1).Draw(rt, "byte")}, size.Draw(rt, "size"))
-			at, err := len(want), error(nil)
+			at := len(want)
+			var err error
 			if rapid.Bool().Draw(rt, "appends") {
 				_, err = f.Write(data)
 			} else {

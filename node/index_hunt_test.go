@@ -81,6 +81,7 @@ func (h *indexHunt) question() planner.Request {
 
 	sql := fmt.Sprintf(h.oneOf(
 		"SELECT * FROM %s",
+		"SELECT * FROM %s ORDER BY id",
 		"SELECT _source, _period, _delivery, _subject, id FROM %s",
 		"SELECT id, taken, value FROM %s ORDER BY value DESC, taken LIMIT 7",
 		"SELECT COUNT(*) FROM %s",

@@ -154,6 +154,79 @@ func TestIndexIsReadOnlyWhereItSaves(t *testing.T) {
 	}
 }
 
+func TestIndexShowsNoOrderOfHiddenTimes(t *testing.T) {
+	l := newIndexedLabs(openQuietSite(t, nil))
+	l.sql("CREATE MASK ON labs (taken) TO few USING NULL", "CREATE USER guest",
+		"CREATE SQL SECURITY DEFINER VIEW undated AS SELECT test, value FROM labs", "GRANT SELECT ON undated TO guest")
+	for _, c := range []struct {
+		reader, sql string
+		reads       bool
+	}{
+		{"few", "SELECT value FROM labs WHERE test = 'K'", false},
+		{"guest", "SELECT value FROM undated WHERE test = 'K'", false},
+		{"few", "SELECT value FROM labs WHERE test = 'K' ORDER BY unit", true},
+		{"few", "SELECT unit, COUNT(*) FROM labs WHERE test = 'K' GROUP BY 1", true},
+	} {
+		ask := func() { l.as(c.reader).expectAsFromRows("the mask", planner.Request{SQL: c.sql, Cache: "bypass"}) }
+		ask() // the probes of its warnings are then remembered
+		if got := l.noticesDamage(ask); got != c.reads {
+			t.Errorf("as %s, %s reads the index: %t", c.reader, c.sql, got)
+		}
+	}
+}
+
+// noticesDamage empties the files of the index, and reports whether a function has run into that.
+func (s site) noticesDamage(run func()) bool {
+	s.Helper()
+	names := s.indexFiles()
+	for _, name := range names {
+		id, err := schema.ParseID(strings.TrimSuffix(filepath.Base(name), ".parquet"))
+		s.must(err)
+		s.must(s.node.Store().RemoveIndexFile(id))
+	}
+	run()
+	noticed := !s.readsIndex(meanOfOneTest)
+	s.index() // which finds that the files are gone
+	s.index()
+	return noticed
+}
+
+func TestIndexCausesNoRefusal(t *testing.T) {
+	l := newIndexedLabs(openQuietSite(t, nil))
+	req := planner.Request{SQL: "SELECT COUNT(value) FROM labs WHERE test = 'K' AND _period = '2025-01'", DryRun: true}
+	estimate := func(debug planner.Debug) int64 {
+		req.Debug = debug
+		res, err := l.node.Engine().Query(l.ctx, &req)
+		l.must(err)
+		defer res.Close()
+		return res.Estimate.Bytes
+	}
+	ofSegments, ofIndex := estimate(planner.Debug{NoIndex: true}), estimate(planner.Debug{})
+	if ofIndex <= ofSegments {
+		t.Fatalf("the index has the lower estimate, %d against %d, so this test shows nothing", ofIndex, ofSegments)
+	}
+	_, err := l.try(planner.Request{SQL: req.SQL, MaxBytes: ofSegments})
+	l.must(err)
+}
+
+func TestIndexFileIsClosedOnceSomebodyHasDeletedIt(t *testing.T) {
+	l := newIndexedLabs(openQuietSite(t, nil))
+	l.sql(meanOfOneTest)
+	dir := l.node.Store().IndexDir()
+	l.must(os.RemoveAll(dir))
+	l.index()
+	l.index()
+	handles, _ := filepath.Glob("/proc/self/fd/*")
+	for _, handle := range handles {
+		if name, _ := os.Readlink(handle); strings.HasPrefix(name, dir) && strings.HasSuffix(name, "(deleted)") {
+			t.Errorf("%s is still open", name)
+		}
+	}
+	if len(l.indexFiles()) == 0 || !l.readsIndex(meanOfOneTest) {
+		t.Error("the index has not been built again")
+	}
+}
+
 func TestNoIndexForOtherTables(t *testing.T) {
 	for name, c := range map[string]struct {
 		layout    string

@@ -138,6 +138,9 @@ func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (f
 
 	run := func() (bool, error) {
 		plan, err := probe.planPhysical(tree)
+		if err == nil && plan.Bytes > budget && len(plan.Indexed) > 0 {
+			plan, err = plan.FromSegments() // whose estimate is finer
+		}
 		if err != nil {
 			return false, err
 		}

@@ -154,7 +154,7 @@ func (s *execution) planPhysical(tree logical.Node) (_ *physical.Plan, err error
 		WholeSources:     s.wholeSources(debug),
 		Rollups:          s.rollupOptions(debug),
 	}
-	if s.rollupUse != noRollups && !debug.NoIndex && !debug.NoRules && s.scatter.ReadsOwnFiles() {
+	if s.mayReadIndex(tree, debug) {
 		opts.Index = s.index
 	}
 	if s.statistics != nil {
@@ -176,7 +176,12 @@ func (s *execution) planPhysical(tree logical.Node) (_ *physical.Plan, err error
 		return physical.Build(tree, s.snap, opts)
 	}
 	plan, err := s.buildPhysical(tree, opts)
-	if err == nil && plan.ScansTwice && !s.affords(plan) { // an optimization must not cause a refusal
+	// An optimization must not cause a refusal. A file of an index counts whole, even if it spans other months too.
+	if err == nil && len(plan.Indexed) > 0 && !s.affords(plan) {
+		opts.Index = nil
+		plan, err = s.buildPhysical(tree, opts)
+	}
+	if err == nil && plan.ScansTwice && !s.affords(plan) {
 		opts.NoSecondScan = true
 		return s.buildPhysical(tree, opts)
 	}

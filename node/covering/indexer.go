@@ -38,7 +38,7 @@ type Indexer struct {
 
 	// working is held while files are written or removed, and guards the next two fields.
 	working       sync.Mutex
-	unusedSince   map[schema.ID]time.Time // files that wait for a query to end
+	unusedSince   map[schema.ID]time.Time // of all files that may be open; zero while a view has the file
 	unwantedSince map[*file]time.Time     // files with retired or cold rows
 
 	mu        sync.Mutex
@@ -104,23 +104,23 @@ func (x *Indexer) tables() []uint32 {
 	return slices.Collect(maps.Keys(x.views))
 }
 
-func (x *Indexer) usedFiles() map[schema.ID]bool {
+// usedFiles returns those of each table's newest view.
+func (x *Indexer) usedFiles() map[uint32][]*file {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	used := map[schema.ID]bool{}
-	for _, v := range x.views {
-		for _, f := range v.files {
-			used[f.ID] = true
-		}
+	used := map[uint32][]*file{}
+	for table, v := range x.views {
+		used[table] = v.files
 	}
 	return used
 }
 
 // ReportLost says that a file cannot be read. Later queries do without it.
 func (x *Indexer) ReportLost(seg *schema.Segment) {
-	if x.usedFiles()[seg.ID] {
+	isLost := func(f *file) bool { return f.ID == seg.ID }
+	if slices.ContainsFunc(x.usedFiles()[seg.Table], isLost) {
 		x.cfg.Logger.Warn("a file of the index by test cannot be read; it will be built again", "file", seg.ID)
-		x.change(seg.Table, func(f *file) bool { return f.ID == seg.ID })
+		x.change(seg.Table, isLost)
 	}
 }
 
@@ -230,7 +230,7 @@ func (x *Indexer) round(ctx context.Context) (result outcome, failed error) {
 	}
 	x.unwantedSince = unwanted
 
-	if failed = errors.Join(failed, x.removeUnused(false)); len(x.unusedSince) > 0 {
+	if failed = errors.Join(failed, x.removeUnused(false)); x.hasUnused() {
 		result = max(result, isWaiting)
 	}
 	return result, failed

@@ -6,6 +6,7 @@ import (
 	"encoding/gob"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -93,20 +94,46 @@ func (x *Indexer) listFiles() (ids []schema.ID, _ error) {
 // with it still runs. The caller holds x.working.
 func (x *Indexer) removeUnused(now bool) error {
 	ids, err := x.listFiles()
-	used, unusedSince := x.usedFiles(), map[schema.ID]time.Time{}
-	for _, id := range ids {
-		if used[id] {
+	if err != nil {
+		return err
+	}
+	// A file that somebody has deleted may still be open, or have cached pages.
+	isGone := func(f *file) bool { return !slices.Contains(ids, f.ID) }
+	for table, files := range x.usedFiles() {
+		if slices.ContainsFunc(files, isGone) {
+			x.change(table, isGone)
+		}
+	}
+
+	kept := map[schema.ID]time.Time{}
+	for _, files := range x.usedFiles() {
+		for _, f := range files {
+			kept[f.ID] = time.Time{}
+		}
+	}
+	for _, id := range slices.AppendSeq(slices.Clone(ids), maps.Keys(x.unusedSince)) {
+		if _, isKept := kept[id]; isKept {
 			continue
 		}
 		since := cmp.Or(x.unusedSince[id], time.Now())
 		if !now && x.cfg.RunsSince(since) {
-			unusedSince[id] = since
+			kept[id] = since
 		} else if failure := x.removeFile(id); failure != nil {
-			unusedSince[id], err = since, failure
+			kept[id], err = since, failure
 		}
 	}
-	x.unusedSince = unusedSince
+	x.unusedSince = kept
 	return err
+}
+
+// hasUnused reports whether a file waits for its removal. The caller holds x.working.
+func (x *Indexer) hasUnused() bool {
+	for _, since := range x.unusedSince {
+		if !since.IsZero() {
+			return true
+		}
+	}
+	return false
 }
 
 // removeFile deletes the manifest first, so that none is left without its file.

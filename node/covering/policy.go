@@ -27,8 +27,8 @@ const (
 	maxUnwantedTime  = time.Hour
 )
 
-// isIndexed reports whether a table should have an index. The index has the table's own order, so it shows a reader no
-// order that the segments do not show, and a table that is sorted by its patients gets none.
+// isIndexed reports whether a table should have an index. The index has the table's own order, so a table that is
+// sorted by its patients gets none: it would rank their numbers across hospitals.
 func isIndexed(snap *catalog.Snapshot, t *schema.Table) bool {
 	namesPatients := func(id uint32) bool { return t.Identifies(id) || slices.Contains(t.PatientColumns(), id) }
 	if len(t.SortBy) == 0 || slices.ContainsFunc(t.SortBy, namesPatients) {

@@ -1,0 +1,39 @@
+package planner
+
+import (
+	"github.com/assaydb/assay/planner/logical"
+)
+
+// mayReadIndex reports whether a plan of the statement may read covering indexes.
+//
+// An index has the rows of all hospitals in the order of their times. That rank would date a row for a reader whose
+// times are masked, or whose view leaves them out. So only who sees whole tables gets rows in that order.
+func (s *execution) mayReadIndex(tree logical.Node, debug Debug) bool {
+	if s.rollupUse == noRollups || debug.NoIndex || debug.NoRules {
+		return false
+	}
+	seesAll := !s.footprint.restricted && s.req.Caller == nil && !s.readsDefinerView()
+	return (seesAll || s.rollupUse == rollupsForProbes || hidesScanOrder(tree)) && s.scatter.ReadsOwnFiles()
+}
+
+// hidesScanOrder reports whether the order of a result follows from its values alone.
+func hidesScanOrder(n logical.Node) bool {
+	switch n := n.(type) {
+	case *logical.Sort: // its keys include all that it shows
+		return true
+	case *logical.Aggregate:
+		return len(n.Keys) == 0
+	case *logical.Project, *logical.Filter, *logical.Barrier, *logical.Limit:
+		return hidesScanOrder(n.Inputs()[0])
+	}
+	return false
+}
+
+func (s *execution) readsDefinerView() bool {
+	for _, d := range s.footprint.read.definitions {
+		if v, ok := s.guard.Today().LastDefinition(d.id); d.function == "" && ok && v.IsView() && v.Definer {
+			return true
+		}
+	}
+	return false
+}

@@ -175,7 +175,7 @@ func TestIndexShowsNoOrderOfHiddenTimes(t *testing.T) {
 	}
 }
 
-// noticesDamage empties the files of the index, and reports whether a function has run into that.
+// noticesDamage deletes the files of the index, and reports whether a function has run into that.
 func (s site) noticesDamage(run func()) bool {
 	s.Helper()
 	names := s.indexFiles()
@@ -187,7 +187,9 @@ func (s site) noticesDamage(run func()) bool {
 	run()
 	noticed := !s.readsIndex(meanOfOneTest)
 	s.index() // which finds that the files are gone
-	s.index()
+	if s.index(); !s.readsIndex(meanOfOneTest) {
+		s.Fatal("the index has not been built again")
+	}
 	return noticed
 }
 

@@ -1,8 +1,6 @@
 package planner
 
-import (
-	"github.com/assaydb/assay/planner/logical"
-)
+import "github.com/assaydb/assay/planner/logical"
 
 // mayReadIndex reports whether a plan of the statement may read covering indexes.
 //
@@ -12,7 +10,7 @@ func (s *execution) mayReadIndex(tree logical.Node, debug Debug) bool {
 	if s.rollupUse == noRollups || debug.NoIndex || debug.NoRules {
 		return false
 	}
-	seesAll := !s.footprint.restricted && s.req.Caller == nil && !s.readsDefinerView()
+	seesAll := !s.footprint.restricted && s.req.Caller == nil
 	return (seesAll || s.rollupUse == rollupsForProbes || hidesScanOrder(tree)) && s.scatter.ReadsOwnFiles()
 }
 
@@ -25,15 +23,6 @@ func hidesScanOrder(n logical.Node) bool {
 		return len(n.Keys) == 0
 	case *logical.Project, *logical.Filter, *logical.Barrier, *logical.Limit:
 		return hidesScanOrder(n.Inputs()[0])
-	}
-	return false
-}
-
-func (s *execution) readsDefinerView() bool {
-	for _, d := range s.footprint.read.definitions {
-		if v, ok := s.guard.Today().LastDefinition(d.id); d.function == "" && ok && v.IsView() && v.Definer {
-			return true
-		}
 	}
 	return false
 }

@@ -98,7 +98,10 @@ func (x *Indexer) removeUnused(now bool) error {
 		return err
 	}
 	// A file that somebody has deleted may still be open, or have cached pages.
-	isGone := func(f *file) bool { return !slices.Contains(ids, f.ID) }
+	isGone := func(f *file) bool {
+		_, err := os.Stat(x.cfg.Store.SegmentPath(&schema.Segment{ID: f.ID, IsIndex: true}))
+		return errors.Is(err, fs.ErrNotExist)
+	}
 	for table, files := range x.usedFiles() {
 		if slices.ContainsFunc(files, isGone) {
 			x.change(table, isGone)

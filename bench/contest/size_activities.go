@@ -64,15 +64,37 @@ func (p *sizedPlatform) measureAfterChanges(ctx context.Context) error {
 	if err := p.measureAll(ctx, "after an opt-out"); err != nil || !p.rollups.Enabled {
 		return err
 	}
+	if err := p.measureWithoutSubtotals(ctx); err != nil {
+		return err
+	}
 	return p.measureWithoutRollups(ctx)
+}
+
+func (p *sizedPlatform) restartWith(ctx context.Context, flags ...string) error {
+	usual := p.Flags
+	defer func() { p.Flags = usual }()
+	p.Flags = slices.Concat(usual, flags)
+	return p.restart(ctx)
+}
+
+// measureWithoutSubtotals repeats the look after a delivery. The delivery ends the cached answers anyway, so only the
+// subtotals are missing. A first round warms the other caches.
+func (p *sizedPlatform) measureWithoutSubtotals(ctx context.Context) error {
+	if err := p.restartWith(ctx, "--result-cache", "off"); err != nil {
+		return err
+	}
+	if err := p.measureAll(ctx, "first, without subtotals"); err != nil {
+		return err
+	}
+	if err := p.deliver(ctx, datagen.Delivery{Month: datagen.HistoryMonths + 1}); err != nil {
+		return err
+	}
+	return cmp.Or(p.awaitRollups(ctx), p.measureAll(ctx, "after a delivery, without subtotals"))
 }
 
 // measureWithoutRollups repeats the first look on the same rows, and then measures what their rollups cost to build.
 func (p *sizedPlatform) measureWithoutRollups(ctx context.Context) error {
-	usual := p.Flags
-	p.Flags = append(slices.Clip(usual), "--rollups", "off")
-	err := p.restart(ctx)
-	if p.Flags = usual; err != nil {
+	if err := p.restartWith(ctx, "--rollups", "off"); err != nil {
 		return err
 	}
 	if err := cmp.Or(p.awaitRollups(ctx), p.measureAll(ctx, "first, without rollups")); err != nil {

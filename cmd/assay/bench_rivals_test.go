@@ -95,7 +95,7 @@ func checkResult(t *testing.T, dir, track string, queries int) {
 		t.Errorf("%s: %d queries, %d engines", track, len(r.Queries), len(r.Engines))
 	}
 
-	const activities = 2 * (4 + 4*14) // two sizes, each with four loads and four rounds
+	const activities = 2 * (4 + 6*14) // two sizes, each with four loads and six rounds
 	if track == "patients-size" && len(r.Activities) != activities {
 		t.Errorf("%d activities, want %d", len(r.Activities), activities)
 	}

@@ -120,6 +120,20 @@ func TestRewrittenGroupsWaitForRetention(t *testing.T) {
 	}
 }
 
+func TestJobsOfSmallSourcesDoNotEachListAll(t *testing.T) {
+	r, c, pass := newPlatform(t)
+	const sources = 160
+	for i := range sources {
+		r.loadMonth(fmt.Sprintf("H%03d", i), 0, 4000)
+	}
+	before := r.log.Snapshot().Decoded()
+	pass()
+	jobs, decoded := c.Stats().Jobs, r.log.Snapshot().Decoded()-before
+	if jobs < sources/10 || decoded > 22*sources {
+		t.Errorf("%d jobs have decoded %d records of %d sources", jobs, decoded, sources)
+	}
+}
+
 func TestPassLooksOnlyAtChangedSources(t *testing.T) {
 	r, c, pass := newPlatform(t)
 	const others = 500

@@ -216,6 +216,9 @@ func (r *pass) compactTable(ctx context.Context, table uint32) error {
 			if len(r.nextJob(snap, part, set)) == 0 {
 				continue
 			}
+			if r.background {
+				part = part.narrowedTo(snap, set)
+			}
 			if work = append(work, part); slices.Equal(part.sources, changed.sources) {
 				break // the remaining sets lie in the same scope
 			}

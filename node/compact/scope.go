@@ -47,6 +47,23 @@ func (s scope) split(
 	}
 }
 
+// narrowedTo returns the scope of the sources in one set of split, so that its jobs do not each list all small sources.
+// What then remains to be merged with a neighboring set is found by the next pass.
+func (s scope) narrowedTo(snap *catalog.Snapshot, set []catalog.SegmentGroup) scope {
+	if t, ok := snap.TableByID(s.table); !ok || !t.Subject.PerSource {
+		return s
+	}
+	var sources []string
+	for _, g := range set {
+		if len(g.Sources) == 0 { // it has no live rows by which it could be found
+			return s
+		}
+		sources = append(sources, g.Sources...)
+	}
+	slices.Sort(sources)
+	return scope{s.table, s.partition, slices.Compact(sources)}
+}
+
 // changedScopes yields what has changed in a table after a catalog index, with its groups.
 func changedScopes(snap *catalog.Snapshot, table uint32, after uint64) iter.Seq2[scope, []catalog.SegmentGroup] {
 	return func(yield func(scope, []catalog.SegmentGroup) bool) {

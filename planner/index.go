@@ -5,7 +5,7 @@ import "github.com/assaydb/assay/planner/logical"
 // mayReadIndex reports whether a plan of the statement may read covering indexes.
 //
 // An index has the rows of all hospitals in the order of their times. That rank would date a row for a reader whose
-// times are masked, or whose view leaves them out. So only who sees whole tables gets rows in that order.
+// times are masked, or whose view leaves them out. So a restricted reader never gets rows in that order.
 func (s *execution) mayReadIndex(tree logical.Node, debug Debug) bool {
 	if s.rollupUse == noRollups || debug.NoIndex || debug.NoRules {
 		return false

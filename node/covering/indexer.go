@@ -38,7 +38,7 @@ type Indexer struct {
 
 	// working is held while files are written or removed, and guards the next two fields.
 	working       sync.Mutex
-	unusedSince   map[schema.ID]time.Time // of all files that may be open; zero while a view has the file
+	unusedSince   map[schema.ID]time.Time // has each file that may be open, with zero while a view uses it
 	unwantedSince map[*file]time.Time     // files with retired or cold rows
 
 	mu        sync.Mutex
@@ -104,7 +104,7 @@ func (x *Indexer) tables() []uint32 {
 	return slices.Collect(maps.Keys(x.views))
 }
 
-// usedFiles returns those of each table's newest view.
+// usedFiles returns the files of each table's newest view.
 func (x *Indexer) usedFiles() map[uint32][]*file {
 	x.mu.Lock()
 	defer x.mu.Unlock()

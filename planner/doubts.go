@@ -136,7 +136,7 @@ func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (f
 		return false, false
 	}
 
-	run := func() (bool, error) {
+	run := func(tree logical.Node) (bool, error) {
 		plan, err := probe.planPhysical(tree)
 		if err == nil && plan.Bytes > budget && len(plan.Indexed) > 0 {
 			plan, err = plan.FromSegments() // whose estimate is finer
@@ -150,9 +150,10 @@ func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (f
 		return s.findsRow(plan)
 	}
 	if read.volatile || s.req.Debug != (Debug{}) {
-		found, err = run()
+		found, err = run(tree)
 	} else {
-		found, err = s.probed.Run(logical.PruneColumns(tree), s.versionOfRows, run)
+		versions := doubt.Versions{Snapshot: s.snap, Rows: s.versionOfRows, History: s.versionOfHistory}
+		found, err = s.probed.Run(tree, versions, run)
 	}
 	if errors.Is(err, errProbeTooCostly) {
 		return false, false
@@ -176,6 +177,12 @@ func (s *execution) untraced() *execution {
 // versionOfRows changes whenever a scan could return other rows.
 func (s *execution) versionOfRows(scan *logical.Scan) string {
 	return fmt.Sprintln(s.footprint.read.rules, s.req.Zone, s.versionOfTable(scan))
+}
+
+// versionOfHistory is versionOfRows without the deliveries that have become live or were retired.
+func (s *execution) versionOfHistory(scan *logical.Scan) string {
+	f := s.footprint
+	return fmt.Sprintln(f.read.rules, s.req.Zone, f.today.Epoch(), scan.Table.Version, f.today.PatchedAt(scan.Table.ID))
 }
 
 // versionOfTable is versionOfRows for a plan that is the same for all readers and time zones.

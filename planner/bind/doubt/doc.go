@@ -16,7 +16,8 @@
 //
 // Probes are built only when they are about to run ([Deferred]), and charge the statement's budget of steps.
 //
-// A [Memory] keeps the outcomes of probes until their rows change. The package has no other state, and no goroutines.
+// A [Memory] keeps the outcomes of probes until their rows change. After a load, most then read only the deliveries
+// that have changed (incremental.go). The package has no other state, and no goroutines.
 //
 // Test it with: make test PKG='./bench/conformance ./node'
 package doubt

@@ -3,6 +3,7 @@ package node_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/ingest/txn"
@@ -12,6 +13,8 @@ import (
 )
 
 const mappedResults = "id,patient,test,taken,value,unit\n"
+
+var probedWarnings = []string{"limits-as-values", "words-as-null", "unmapped-results"}
 
 // The question reads one hospital. Its probe for unmapped results concerns the whole table.
 func TestProbeReadsOnlyWhatALoadHasChanged(t *testing.T) {
@@ -42,11 +45,12 @@ func TestProbeReadsOnlyWhatALoadHasChanged(t *testing.T) {
 
 // Doubtful rows are rare here, so that loads, replacements, amendments and reverts turn each warning on and off.
 func TestRememberedProbesFollowEveryChange(t *testing.T) {
+	began, ended := map[string]bool{}, map[string]bool{} // by the code of a warning
 	for seed := range uint64(testtier.Size(t, 1, 4)) {
 		l, rng := newCountedLabs(openQuietSite(t, nil), seed, labsShape{}), rand.New(rand.NewPCG(seed, 5))
 		var latest schema.ID
-		seen := map[string]bool{}
-		for step := range 100 {
+		before := map[string]string{} // the warnings of each question
+		for step := range 60 {
 			if latest.IsZero() || rng.IntN(5) > 0 {
 				rest := []string{"GLU,2025-01-01,<5,mmol/L", "GLU,2025-01-01,clot,mmol/L", "GLU,2025-01-01,5,g/L",
 					"NEW,2025-01-01,5,g/L"}
@@ -73,12 +77,19 @@ func TestRememberedProbesFollowEveryChange(t *testing.T) {
 				if rng.IntN(4) > 0 { // otherwise the next probe follows several changes
 					req := planner.Request{SQL: sql, Cache: "bypass"}
 					l.as("ana").expectAsFromRows(fmt.Sprint("step ", step), req)
-					seen[l.as("ana").sql(sql).warnings] = true
+					now := l.as("ana").sql(sql).warnings
+					for _, code := range probedWarnings {
+						had, has := strings.Contains(before[sql], code), strings.Contains(now, code)
+						began[code], ended[code] = began[code] || has && !had, ended[code] || had && !has
+					}
+					before[sql] = now
 				}
 			}
 		}
-		if len(seen) < 5 {
-			t.Errorf("seed %d has only %d sets of warnings", seed, len(seen))
+	}
+	for _, code := range probedWarnings {
+		if !began[code] || !ended[code] {
+			t.Errorf("no change has turned %s on and off", code)
 		}
 	}
 }

@@ -207,6 +207,9 @@ func (r *reader) resetSources() {
 	}
 	if r.unit.file.anyRetired {
 		r.delivery.reset(r.unit, r.scan.opt)
+		if r.unit.file.seg.IsIndex { // it stores the IDs that its parts have, so thousands need no translation
+			r.delivery.parts, r.liveness.from = nil, nil
+		}
 	}
 }
 

@@ -72,11 +72,14 @@ func (s site) costOf(sql string) (files, records int64) {
 	return res.Estimate.Segments, s.node.Catalog().Snapshot().Decoded() - before
 }
 
-// indexedCells returns every cell of a column in the files on the disk.
+// indexedCells returns every cell of a column in the finished files on the disk.
 func (s site) indexedCells(column string) (cells []string) {
 	s.Helper()
 	t, _ := s.node.Catalog().Snapshot().Table("labs")
 	for _, name := range s.indexFiles() {
+		if _, err := os.Stat(strings.TrimSuffix(name, "parquet") + "manifest"); err != nil { // it is being written
+			continue
+		}
 		data, err := os.ReadFile(name)
 		if os.IsNotExist(err) { // it has just been merged
 			continue

@@ -79,7 +79,8 @@ func withinSlots(probe logical.Node, driving *logical.Scan, sources, periods []s
 			narrow.Columns = append(narrow.Columns, id)
 		}
 		field := logical.ColumnField(narrow.Table, id)
-		in := &expr.In{Operand: &expr.Column{Index: slices.Index(narrow.Columns, id), Name: field.Name, Typ: field.Type}}
+		column := &expr.Column{Index: slices.Index(narrow.Columns, id), Name: field.Name, Typ: field.Type}
+		in := &expr.In{Operand: column}
 		for _, text := range texts {
 			in.List = append(in.List, schema.TextValue(text))
 		}

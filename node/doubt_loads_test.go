@@ -52,8 +52,10 @@ func TestRememberedProbesFollowEveryChange(t *testing.T) {
 		before := map[string]string{} // the warnings of each question
 		for step := range 60 {
 			if latest.IsZero() || rng.IntN(5) > 0 {
-				rest := []string{"GLU,2025-01-01,<5,mmol/L", "GLU,2025-01-01,clot,mmol/L", "GLU,2025-01-01,5,g/L",
-					"NEW,2025-01-01,5,g/L"}
+				rest := []string{
+					"GLU,2025-01-01,<5,mmol/L", "GLU,2025-01-01,clot,mmol/L", "GLU,2025-01-01,5,g/L",
+					"NEW,2025-01-01,5,g/L",
+				}
 				row := "GLU,2025-01-01,6,mmol/L"
 				if at := rng.IntN(3 * len(rest)); at < len(rest) {
 					row = rest[at]

@@ -118,6 +118,11 @@ func (c *conversion) reasonsToHold(checks check.Checks, r *Receipt) []string {
 	}
 
 	reasons := checks.ReasonsToHold(r, c.target.Table)
+	for _, f := range r.Findings {
+		if reason := r.WithoutCells(f.Text); !slices.Contains(reasons, reason) {
+			reasons = append(reasons, reason)
+		}
+	}
 	hasNoResults := c.ld.wide.unmapped != "" && c.measured.Value != 0
 	if hasNoResults && checks.OnBreach == "hold" && !checks.HoldWarnings { // HoldWarnings has listed it already
 		reasons = slices.Insert(reasons, 0, c.ld.wide.unmapped)

@@ -65,7 +65,7 @@ var innerFloors = map[string][]string{
 		"dashboard encode endpoint quota",
 	},
 	"ingest": {
-		"spread tempfile",
+		"finding spread tempfile",
 		"csvscan extsort job loadoption pollute queue source stored",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
 		"meaning",

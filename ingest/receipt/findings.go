@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -18,6 +19,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"
 )
+
+// Find reports a finding, which holds the file for a steward, and warns of it.
+func (r *Receipt) Find(kind finding.Kind, format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	r.Warnings = append(r.Warnings, text)
+	r.Findings = append(r.Findings, finding.Finding{Kind: kind, Text: text})
+}
 
 // Comparison compares a delivery with its source's previous period.
 type Comparison struct {

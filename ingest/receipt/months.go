@@ -70,6 +70,7 @@ func (r *Receipt) addMonth(o *Receipt) {
 	}
 
 	r.Segments = append(r.Segments, o.Segments...)
+	r.Findings = slices.Concat(r.Findings, o.Findings)
 	r.Losses = append(r.Losses, o.Losses...)
 	r.Problems = append(r.Problems, o.Problems...)
 	r.FirstRejects = append(r.FirstRejects, o.FirstRejects...)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/drift"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/roster"
@@ -53,6 +54,7 @@ type Receipt struct {
 	Duplicate    bool                  `json:"duplicate"`
 	State        string                `json:"state,omitempty"`      // held or rejected; the rows are not live
 	HeldFor      string                `json:"held_for,omitempty"`   // why it is held, or was rejected
+	Findings     []finding.Finding     `json:"findings,omitempty"`   // that hold it; each is a warning too
 	Comparison   *Comparison           `json:"comparison,omitempty"` // with the source's previous period
 	Losses       []Difference          `json:"losses,omitempty"`     // against what it replaces
 	List         *roster.Counts        `json:"list,omitempty"`       // if the table is a list of people

@@ -61,6 +61,9 @@ func (r *Receipt) withholdLines() {
 	for i, warning := range r.Warnings {
 		r.Warnings[i] = r.WithoutCells(warning)
 	}
+	for i, f := range r.Findings {
+		r.Findings[i].Text = r.WithoutCells(f.Text)
+	}
 	for _, column := range r.Columns {
 		for i, e := range column.Evidence {
 			column.Evidence[i].Why = r.WithoutCells(e.Why)

@@ -69,6 +69,9 @@ func (r *Receipt) messages() []*string {
 	for i := range r.Notes {
 		all = append(all, &r.Notes[i])
 	}
+	for i := range r.Findings {
+		all = append(all, &r.Findings[i].Text)
+	}
 	for i := range r.Problems {
 		all = append(all, &r.Problems[i].Column, &r.Problems[i].Reason)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -181,7 +182,7 @@ func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
 
 	fmt.Fprintln(sc.term.Out)
 	header := []string{"column", "type", "nulls", "decided by", "read with"}
-	err := cli.PrintList(sc.term, format, s.Columns, header, func(c ingest.SniffColumn) []any {
+	err := cli.PrintList(sc.term, format, s.Columns, header, func(c infer.SniffColumn) []any {
 		where := ""
 		if c.Line > 0 {
 			where = fmt.Sprintf("%q in line %d", c.Example, c.Line)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -38,7 +38,7 @@ func (b *Blueprint) heading(role string) *string {
 }
 
 // Propose returns the blueprint of a sample under the choices. Its Questions are those that they leave open.
-func (c Choices) Propose(sample *ingest.Sniffed) (*Blueprint, error) {
+func (c Choices) Propose(sample *infer.Sniffed) (*Blueprint, error) {
 	if !slices.Contains([]string{"", LongLayout, WideLayout}, c.Layout) {
 		return nil, errs.New(errs.Invalid, "bad-parameter", "the layout is long or wide, not %.40q", c.Layout)
 	}

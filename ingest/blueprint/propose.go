@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -17,7 +17,7 @@ const (
 
 // Propose returns the blueprint that suits a file. chosen has the headings of the roles that a person has decided, or
 // "" if no column is to have one. layout is empty unless a person has chosen one.
-func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string, layout string) *Blueprint {
+func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string) *Blueprint {
 	b := &Blueprint{}
 	var headings []string
 	for _, c := range file.Columns {
@@ -64,7 +64,7 @@ func Propose(file *ingest.Sniffed, chosen map[meaning.Role]string, layout string
 
 type proposer struct {
 	*Blueprint
-	file   *ingest.Sniffed
+	file   *infer.Sniffed
 	fields []meaning.Column
 	roles  *meaning.Assignment
 }

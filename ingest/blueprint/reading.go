@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/meaning"
 )
 
@@ -41,7 +41,7 @@ type Lacking struct {
 type result struct{ patient, time, test, name, value, unit, limits string }
 
 // Read applies a blueprint that is not yet resolved to its sample. One without a measure finds no results.
-func (b *Blueprint) Read(file *ingest.Sniffed) *Reading {
+func (b *Blueprint) Read(file *infer.Sniffed) *Reading {
 	const maxExamples, maxTests = 5, 8
 	r := &Reading{Examples: []string{}, Tests: []TestReading{}}
 	byTest := map[string][]result{}
@@ -127,7 +127,7 @@ func commonest(counts map[string]int, most int) []string {
 	return all[:min(len(all), most)]
 }
 
-func (b *Blueprint) resultsOf(file *ingest.Sniffed) (all []result) {
+func (b *Blueprint) resultsOf(file *infer.Sniffed) (all []result) {
 	plan := *b
 	plan.Columns = slices.Clone(b.Columns)
 	if plan.DropUnfilled(); !plan.HasMeasure() {

@@ -146,7 +146,7 @@ func (l Laboratories) sent(d Delivery) iter.Seq[labSample] {
 	return func(yield func(labSample) bool) {
 		for month := max(d.Month-1, 0); month <= d.Month; month++ {
 			for s := range l.samples(Delivery{d.Hospital, month, d.yearsEarlier}) {
-				if (month == d.Month || s.isAmended()) && !yield(s) {
+				if (month == d.Month || s.isAmended(d.Hospital)) && !yield(s) {
 					return
 				}
 			}
@@ -162,12 +162,14 @@ type labSample struct {
 	seed                         uint64
 }
 
-func (s labSample) isAmended() bool { return s.number%amendEvery == 0 }
+// isAmended begins to count at another sample in each hospital. Otherwise every file would amend its first sample,
+// which in a tiny hospital is far more than a hundredth.
+func (s labSample) isAmended(hospital int) bool { return (s.number+uint64(hospital))%amendEvery == 0 }
 
 // isLive reports whether the sample's rows in a delivery still count once the hospital has sent so many months.
 func (s labSample) isLive(in Delivery, months int) bool {
 	isAmendment := s.taken.Before(in.Start())
-	return isAmendment || !s.isAmended() || in.Month == months-1
+	return isAmendment || !s.isAmended(in.Hospital) || in.Month == months-1
 }
 
 // hasOptedOut reports whether the sample's patient is among the OptOuts.

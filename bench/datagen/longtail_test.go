@@ -119,3 +119,22 @@ func TestAnalystsChooseDifferentTestsThatExist(t *testing.T) {
 		t.Errorf("%d different tests", len(codes))
 	}
 }
+
+func TestTinyHospitalsAmendAHundredth(t *testing.T) {
+	t.Parallel()
+	shape := datagen.TailShape{Hospitals: 400, Months: 2, EqualSizes: true, NoYardsticks: true}
+	tail := datagen.NewLongTail(400*2*40, shape, 1)
+
+	var lines, fresh int64
+	for _, d := range tail.Month(1) {
+		var file bytes.Buffer
+		if err := tail.WriteDelivery(&file, d); err != nil {
+			t.Fatal(err)
+		}
+		lines += int64(bytes.Count(file.Bytes(), []byte("\n"))) - 1
+		fresh += tail.NewResults(d)
+	}
+	if amended := lines - fresh; amended < fresh/200 || amended > fresh/50 {
+		t.Errorf("%d new results come with %d amended ones", fresh, amended)
+	}
+}

@@ -77,6 +77,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	ld.input.List = ld.asList(t)
 	if t != nil {
 		ld.input.FlagScope = flagScope(snap, t)
+		ld.input.Results, _ = measure.Of(snap, t)
 		if ld.tableZone, err = measure.ZoneOfFiles(snap, t); err != nil {
 			return err
 		}

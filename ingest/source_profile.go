@@ -81,6 +81,9 @@ func (ld *load) recallSource(ctx context.Context) (err error) {
 func (ld *load) applyRecord() {
 	input := &ld.input
 	ld.memory.Apply(input, ld.req.FromInbox)
+	if input.Results.Value != "" {
+		input.Options.Flags = cmp.Or(input.Options.Flags, "cut")
+	}
 	if input.Table != nil && ld.amended == nil {
 		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, ld.tableZone)
 	}

@@ -28,7 +28,10 @@ type sampleFlags struct {
 }
 
 func roleFlags(b *blueprint.Blueprint) []roleFlag {
-	return append([]roleFlag{{"patient", &b.Patient, "column with the patient's number"}}, measureFlags(&b.Measure)...)
+	return append([]roleFlag{
+		{"patient", &b.Patient, "column with the patient's number"},
+		{"specimen", &b.Specimen, "column that tells a test in urine from the same one in serum"},
+	}, measureFlags(&b.Measure)...)
 }
 
 func newSampleFlags(cmd *cobra.Command) *sampleFlags {

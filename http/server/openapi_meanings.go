@@ -36,6 +36,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"unit_column":            {text: "the heading of the unit; empty if there is none"},
 	"ref_low_column":         {text: "the heading of the lower reference limit; empty if there is none"},
 	"ref_high_column":        {text: "the heading of the upper reference limit; empty if there is none"},
+	"specimen_column":        {text: "the heading of the specimen that divides the tests; empty if there is none"},
 	"keep":                   {text: "headings to keep even if they could identify a patient, separated by commas"},
 	"omit":                   {text: "headings to leave out of the table, separated by commas"},
 	"withdrawn_when":         {text: "the statuses that withdraw a result, as COLUMN=VALUE,VALUE"},

@@ -29,6 +29,9 @@ type Blueprint struct {
 	Measure measure.Columns `json:"measure,omitzero"`
 	Monthly string          `json:"partition_by_month,omitempty"`
 
+	Specimen   string `json:"specimen,omitempty"`    // it belongs to the identity of the tests, as in "Creatinine (Urine)"
+	NamesBlood bool   `json:"names_blood,omitempty"` // so do serum, plasma and blood
+
 	Withdrawn *Withdrawn `json:"withdrawn,omitempty"` // applies only with a key
 
 	Questions []Question `json:"questions,omitempty"` // what a proposal could not decide
@@ -120,6 +123,12 @@ func (b *Blueprint) Column(heading string) *Column {
 	return nil
 }
 
+// SpecimenTarget returns what a mapping names for the heading Specimen, given the table's columns for tests and for
+// specimens. The latter is empty if the table has none.
+func (b *Blueprint) SpecimenTarget(test, specimen string) string {
+	return schema.SpecimenTarget{Test: test, Column: specimen, NamesBlood: b.NamesBlood}.String()
+}
+
 // HasMeasure reports whether the table is one of results.
 func (b *Blueprint) HasMeasure() bool { return b.Measure.Test+b.Measure.Value != "" }
 
@@ -142,6 +151,9 @@ func (b *Blueprint) Resolve() error {
 	}
 
 	b.DropUnfilled()
+	if b.hasRole(b.Specimen) { // a person has given it another role
+		b.Specimen = ""
+	}
 	for i := range b.Columns {
 		c := &b.Columns[i]
 		if whole := b.Column(c.PartOf); whole != nil && c.Name != "" {
@@ -241,11 +253,11 @@ func (b *Blueprint) documents() (docs []catalog.Document) {
 			units[c.Name] = c.Unit
 		}
 	}
+	if c := b.Column(b.Specimen); c != nil && b.HasMeasure() {
+		mapping.Columns[c.Heading] = new(b.SpecimenTarget(b.Measure.Test, c.Name))
+	}
 	if !b.Reference {
 		mapping.Options["places"] = "round" // a spreadsheet writes 5.1 as 5.1000000000000005
-		if b.HasMeasure() {
-			mapping.Options["flags"] = "cut"
-		}
 		if b.KeepWords {
 			mapping.Options["odd_cells"] = "keep"
 		}

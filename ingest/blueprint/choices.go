@@ -25,7 +25,7 @@ type Choices struct {
 
 // RoleNames lists the roles that a person can choose, in the order in which they are shown.
 func RoleNames() []string {
-	return []string{"patient", "time", "test", "name", "value", "unit", "ref_low", "ref_high"}
+	return []string{"patient", "time", "test", "name", "value", "unit", "ref_low", "ref_high", "specimen"}
 }
 
 // heading returns the member of the blueprint that has the heading for one of RoleNames.
@@ -33,7 +33,7 @@ func (b *Blueprint) heading(role string) *string {
 	m := &b.Measure
 	return map[string]*string{
 		"patient": &b.Patient, "time": &m.Time, "test": &m.Test, "name": &m.Name, "value": &m.Value, "unit": &m.Unit,
-		"ref_low": &m.RefLow, "ref_high": &m.RefHigh,
+		"ref_low": &m.RefLow, "ref_high": &m.RefHigh, "specimen": &b.Specimen,
 	}[role]
 }
 

@@ -45,6 +45,9 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 	case !isWide:
 		p.proposeMeasure()
 	}
+	if b.HasMeasure() {
+		b.Specimen, b.NamesBlood = p.roles.Heading(meaning.Specimen), p.roles.NamesBlood()
+	}
 	p.proposeKey()
 	if layout == "" && isWide && wideness != meaning.SurelyWide {
 		p.askLayout()
@@ -90,11 +93,8 @@ func (p *proposer) proposeMeasure() {
 		p.join(part, m.Value)
 	}
 	p.proposeRange()
-	for _, heading := range []string{m.Value, m.RefLow, m.RefHigh} {
-		if i := p.index(heading); i >= 0 && p.Columns[i].Type.IsText() && isMostlyUnreadable(p.filledCells(i)) {
-			p.KeepWords = true
-		}
-	}
+	value := p.index(m.Value)
+	p.KeepWords = p.Columns[value].Type.IsText() && isMostlyUnreadable(p.filledCells(value))
 }
 
 func (p *proposer) proposeTime() {
@@ -199,6 +199,10 @@ func (p *proposer) proposeKey() {
 		keys = keys[1:]
 	}
 	for _, key := range keys {
+		// One culture may grow two organisms, and each is tested against the same antibiotics.
+		if organism := p.roles.Heading(meaning.Organism); organism != "" && len(key) > 1 {
+			key = append(key, organism)
+		}
 		if repeats, usable := p.repeatsOf(key); usable && repeats < fewest && (p.Key == nil || p.Key[0] == key[0]) {
 			p.Key, fewest = key, repeats
 		}
@@ -216,7 +220,8 @@ func (p *proposer) repeatsOf(key []string) (repeats int, usable bool) {
 		if isOfKey && (p.file.Columns[i].Nulls > 0 || slices.Contains(p.fields[i].Cells, "")) {
 			return 0, false
 		}
-		if isOfKey || slices.Contains(key, c.PartOf) {
+		isOfTest := c.Heading == p.Specimen && slices.Contains(key, p.Measure.Test)
+		if isOfKey || isOfTest || slices.Contains(key, c.PartOf) {
 			for row, cell := range p.fields[i].Cells {
 				keys[row] += cell + "\x00"
 			}

@@ -19,6 +19,7 @@ func Roles() map[string]meaning.Role {
 	return map[string]meaning.Role{
 		"patient": meaning.Patient, "time": meaning.Time, "test": meaning.Test, "name": meaning.TestName,
 		"value": meaning.Value, "unit": meaning.Unit, "ref_low": meaning.Low, "ref_high": meaning.High,
+		"specimen": meaning.Specimen,
 	}
 }
 
@@ -26,7 +27,7 @@ func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) 
 	what := map[meaning.Role]string{
 		meaning.Patient: "the patient's number", meaning.Time: "the time of sampling", meaning.Test: "the test",
 		meaning.Value: "the result", meaning.Unit: "the result's unit", meaning.Low: "the lower reference limit",
-		meaning.High: "the upper reference limit",
+		meaning.High: "the upper reference limit", meaning.Specimen: "the specimen",
 	}
 	for name, named := range Roles() {
 		if named == role && len(choices) > 0 {
@@ -54,6 +55,8 @@ func (p *proposer) ask(isWide bool) {
 	}
 	for _, doubt := range p.roles.Doubts() {
 		switch isProposed := p.hasRole(doubt.Choices[0]); {
+		case doubt.Choices[0] == p.Specimen:
+			p.addQuestion(doubt.Role, fmt.Sprintf("%s may: %s.", p.Specimen, doubt.Fault), doubt.Choices)
 		case !isProposed:
 		case doubt.Fault == "":
 			p.addQuestion(doubt.Role, "These fit about equally well.", doubt.Choices)

@@ -167,7 +167,10 @@ func (b *Blueprint) resultsOf(file *infer.Sniffed) (all []result) {
 				line.value = mergeCells(line.value, cell(c.Heading))
 			}
 		}
-		all = append(all, plan.unpivot(line, cell)...)
+		for _, r := range plan.unpivot(line, cell) {
+			r.test = meaning.TestIn(r.test, cell(plan.Specimen), plan.NamesBlood)
+			all = append(all, r)
+		}
 	}
 	return all
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/storage/schema"
@@ -38,16 +37,6 @@ func (p *proposer) proposeRange() {
 		c.Guess, c.Examples = true, p.fields[at].Examples()
 	}
 	p.addLimits()
-
-	var lows []string // a load gives the lower limit's column whatever is no range
-	for _, cell := range p.filledCells(at) {
-		if low, _, isRange := convert.SplitRange([]byte(cell)); !isRange {
-			lows = append(lows, cell)
-		} else if low != nil {
-			lows = append(lows, string(low))
-		}
-	}
-	p.KeepWords = p.KeepWords || isMostlyUnreadable(lows)
 }
 
 var unitInHeading = regexp.MustCompile(`^(.+?)\s*[(\[]([^)\]]+)[)\]]$`)

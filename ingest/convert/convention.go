@@ -136,7 +136,7 @@ func (n *Inference) conventions(targets []Target, lineOffset int64) *conventions
 	for field := range n.evidence {
 		e, t := &n.evidence[field], &targets[field]
 		half := e.except(classNullWord, classMissing).Count / 2
-		isText := t.Type == schema.TypeVarchar || e.has(classCode) || e.has(traitZeroPadded) || e.hasIdentifiers()
+		isText := t.Type == schema.TypeVarchar || e.has(classCode) || e.has(traitZeroPadded) || e.hasIdentifiers(t.Name)
 		if !isText && e.hasFractions() {
 			c.separated = append(c.separated, field)
 		}

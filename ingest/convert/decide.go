@@ -14,6 +14,7 @@ type Target struct {
 	Declared bool        // a person chose Type
 	Guarded  bool        // cells that are mostly unreadable are rejected, even if a companion could keep them
 	Excerpt  bool        // the cells are corrected lines, so their share of words says nothing
+	Limits   bool        // they are reference limits, where a laboratory may write anything
 	Numeric  bool        // the file's own schema has numbers here, so no convention applies
 
 	Point byte // the decimal separator that was declared for this column alone

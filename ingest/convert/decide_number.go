@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/word"
 )
 
 // notation interprets the traits of numerals under one decimal separator.
@@ -46,12 +47,23 @@ func (e *Evidence) hasFractions() bool {
 	return e.sum(traitPoint, traitComma, traitPointOrGroup, traitCommaOrGroup, traitExponent).Count > 0
 }
 
-// hasIdentifiers reports whether cells such as V58.6 are too frequent to be typing errors. Beside limits or
-// qualitative results they are results themselves.
-func (e *Evidence) hasIdentifiers() bool {
-	n := e.count(classIdentifier)
-	return !e.holdsResults() &&
-		(n*10 > e.count(classNumber) || e.Identifiers == several && n*100 > e.count(classNumber))
+// hasIdentifiers reports whether cells such as E10057 or V58.6 show a column of codes, and not typing errors among
+// quantities. Beside limits or qualitative results they are results themselves.
+func (e *Evidence) hasIdentifiers(column string) bool {
+	const digitsOfAnIdentifier = 5
+	n, numbers := e.count(classIdentifier), e.count(classNumber)
+	switch {
+	case n == 0 || e.holdsResults():
+		return false
+	case n*10 > numbers, e.Identifiers == several && n*100 > numbers:
+		return true
+	}
+
+	heading := word.Parse(column)
+	isNamed := heading.HasAny(word.Patient | word.Sample | word.Order | word.Visit | word.ID | word.Code)
+	isQuantity := e.hasFractions() || e.has(traitNegative) || heading.HasAny(word.Value) ||
+		heading.HasAny(word.Result) && !heading.HasAny(word.ID)
+	return !isQuantity && (isNamed || e.Whole >= digitsOfAnIdentifier)
 }
 
 var listCell = regexp.MustCompile(`^\d+(,\d+)+,\d\d?$`)
@@ -172,7 +184,7 @@ func (d *decider) looksLikeCodes() bool {
 		text(codes, "a code: its leading zero or plus sign would be lost in a number")
 	case e.has(traitBareExponent) && !e.hasFractions():
 		text(e.Classes[traitBareExponent], "digits around an E, more likely a code than a power of ten")
-	case e.hasIdentifiers():
+	case e.hasIdentifiers(d.target.Name):
 		text(e.Classes[classIdentifier], "a code that mixes digits with other characters")
 	case e.has(traitTruncated) && e.Whole >= 10:
 		text(e.Classes[traitTruncated], "an exponent among long identifiers")

@@ -60,7 +60,7 @@ func (d *decider) mostlyUnreadable(odd oddCells) bool {
 func (d *decider) keepOddCells(odd oddCells) {
 	d.acceptNullWords()
 	t := d.target
-	if t.Guarded && !d.isNew() && d.mostlyUnreadable(odd) {
+	if t.Guarded && !t.Limits && !d.isNew() && d.mostlyUnreadable(odd) {
 		d.out.Hint = cmp.Or(d.e.Hint, LooksMixed)
 		return
 	}

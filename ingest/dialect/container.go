@@ -48,7 +48,7 @@ func (f *File) DataLine() int64 {
 // Wanted reports whether the mapping or the destination asks for a field of a CSV file. Fields that share a name
 // cannot be told apart, so all of them must be asked for.
 func (f *File) Wanted(field int) bool {
-	if f.isMergedAway(field) || f.IsRange(field) {
+	if f.isMergedAway(field) || f.IsRange(field) || f.isSpecimen(field) {
 		return true
 	}
 	if field >= f.SentWidth() || f.Ignores(field) {

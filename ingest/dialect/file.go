@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/ingest/parquetscan"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -79,6 +80,9 @@ type File struct {
 	ignored []bool  // per field; nil if none is
 	merges  [][]int // the fields that fill one column; see merge.go
 	ranges  rangeFields
+
+	results  measure.Columns // see Config
+	specimen *specimenField  // or nil
 
 	text *source.Text // nil for Parquet
 }

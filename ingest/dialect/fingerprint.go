@@ -26,7 +26,7 @@ func (f *File) Fingerprint() (sum [sha256.Size]byte) {
 
 		_ = json.NewEncoder(h).Encode([]any{ // plain data, and a hash accepts all of it
 			f.Dialect, f.Limits, f.Names, f.Width, f.BaseOffset, f.TrailingDelimiter, f.DecimalDeclared, f.FlagScope,
-			f.mapping, f.merges, f.ranges.fields, f.ranges.unit, f.spellings, nesting, columns,
+			f.mapping, f.merges, f.ranges.fields, f.ranges.unit, f.spellings, nesting, columns, f.results,
 		})
 	}
 	h.Sum(sum[:0])

@@ -1,6 +1,10 @@
 package dialect
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // FlagScope limits flags=cut to the columns that can hold results. Elsewhere, 2 L may be litres and 123A a patient. The
 // zero value allows every column.
@@ -35,9 +39,15 @@ func (f *File) columnOf(field int) string {
 	if f.Named() || f.table == nil {
 		return f.Names[field]
 	}
+	columns := f.table.Columns
+	if len(f.Names) < len(columns) {
+		columns = slices.DeleteFunc(slices.Clone(columns), func(c schema.Column) bool {
+			return f.table.IsCompanion(c) || c.IsCarried()
+		})
+	}
 	// Corrected lines may begin with one more field, the ErrorColumn.
-	if column := field - (len(f.Names) - len(f.table.Columns)); column >= 0 {
-		return f.table.Columns[column].Name
+	if extra := len(f.Names) - len(columns); extra >= 0 && field >= extra {
+		return columns[field-extra].Name
 	}
 	return ""
 }

@@ -62,11 +62,12 @@ func HasMerges(mapping map[string]*string) bool {
 }
 
 // MergesFields reports whether several fields of the file fill one column.
-func (f *File) MergesFields() bool { return len(f.merges) > 0 }
+func (f *File) MergesFields() bool { return len(f.merges) > 0 || f.specimen != nil }
 
 // IsMerged reports whether a field has the cells of other fields too.
 func (f *File) IsMerged(field int) bool {
-	return slices.ContainsFunc(f.merges, func(group []int) bool { return group[0] == field })
+	hasSpecimens := f.specimen != nil && f.fills(field, f.specimen.test)
+	return hasSpecimens || slices.ContainsFunc(f.merges, func(group []int) bool { return group[0] == field })
 }
 
 func (f *File) isMergedAway(field int) bool {

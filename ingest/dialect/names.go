@@ -22,7 +22,8 @@ func (f *File) name(own []string) {
 	if f.HasHeader || f.Dialect.Format != "" {
 		f.Headings = own
 	}
-	names := f.addLimits(own, f.rename(own))
+	names := f.addLimits(own, slices.Clone(f.rename(own)))
+	f.findSpecimen(own, names)
 	f.findMerges(own, names)
 	f.Names = f.uniqueNames(names)
 }
@@ -109,7 +110,8 @@ func (f *File) ignore(i, width int) {
 
 // Ignores reports whether field i is left out of the load.
 func (f *File) Ignores(i int) bool {
-	return i < len(f.ignored) && f.ignored[i] || f.isMergedAway(i) || f.IsRange(i)
+	fillsOthers := f.isMergedAway(i) || f.IsRange(i) || f.isSpecimen(i) && !f.specimen.isKept
+	return i < len(f.ignored) && f.ignored[i] || fillsOthers
 }
 
 // ignoreErrorColumn ignores a leading ErrorColumn, unless the table has a column of that name.

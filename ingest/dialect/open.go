@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/parquetscan"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -26,6 +27,7 @@ type Config struct {
 	Container   Container
 	Usual       Usual
 	Roles       *meaning.Assignment // of Table, for a preset; may be nil
+	Results     measure.Columns     // of Table, if it has a measure
 	List        *List               // nil unless the file is a list of people
 
 	// Pinned sets Subjects for a FHIR file. Spellings then says which text is stored for each of their references,
@@ -76,6 +78,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
 		table: cfg.Table, container: cfg.Container, documents: cfg.documents, usual: cfg.Usual,
 		spellings: cfg.Spellings, numbers: cfg.Numbers, ranges: cfg.ranges(), FlagScope: cfg.FlagScope,
+		results: cfg.Results,
 	}
 
 	var err error
@@ -102,7 +105,7 @@ func OpenParquet(ctx context.Context, spool *io.SectionReader, cfg Config) (*Fil
 	f := &File{
 		Dialect: Dialect{Format: string(source.Parquet), Charset: string(source.UTF8)},
 		Limits:  cfg.Limits.WithDefaults(), Parquet: p, Scanner: p, Width: len(p.Columns()), BaseOffset: p.Overhead(),
-		mapping: cfg.Rename, ranges: cfg.ranges(), FlagScope: cfg.FlagScope,
+		mapping: cfg.Rename, ranges: cfg.ranges(), FlagScope: cfg.FlagScope, results: cfg.Results,
 	}
 	o := &cfg.Options
 	cells := Options{

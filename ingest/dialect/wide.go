@@ -66,9 +66,13 @@ func (f *File) Unpivot(tests []Test) (*File, error) {
 	long, w := *f, &Wide{Sent: f}
 	long.Wide, long.json, long.TrailingDelimiter = w, nil, false
 	long.Names, long.ignored = nil, nil
-	long.merges, long.ranges.fields = nil, nil
+	long.merges, long.ranges.fields, long.specimen = nil, nil, nil
 	for field, name := range f.Names {
-		if !used[field] && !f.Ignores(field) {
+		if f.isSpecimen(field) {
+			long.specimen = new(*f.specimen)
+			long.specimen.field = len(w.shared)
+		}
+		if f.isSpecimen(field) || !used[field] && !f.Ignores(field) {
 			w.shared, long.Names = append(w.shared, field), append(long.Names, name)
 		}
 	}
@@ -189,7 +193,9 @@ func (f *File) heading(field int) string {
 // Shared returns the names of the fields that belong to no test.
 func (w *Wide) Shared() (names []string) {
 	for _, field := range w.shared {
-		names = append(names, w.Sent.Names[field])
+		if !w.Sent.Ignores(field) {
+			names = append(names, w.Sent.Names[field])
+		}
 	}
 	return names
 }

@@ -65,8 +65,8 @@ func (y *typing) targets(t *Target) []convert.Target {
 			Guarded: !y.evidence.file.Dialect.KeepOddCells, Excerpt: y.evidence.file.Corrections,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
 			Point: y.evidence.file.DeclaredPoint(field), Unconfirmed: priors[c.Name].Unconfirmed,
-			Small: priors[c.Name].Small,
-			Open:  y.def.Inferred && y.widenable(c) && c.Type == schema.TypeVarchar && !isCompanion(y.def, c),
+			Small: priors[c.Name].Small, Limits: y.evidence.file.HoldsLimits(field),
+			Open: y.def.Inferred && y.widenable(c) && c.Type == schema.TypeVarchar && !isCompanion(y.def, c),
 		}
 		if i < y.existing && !y.retypable(c) {
 			targets[field].Type, targets[field].Declared = c.Type, !y.def.Inferred

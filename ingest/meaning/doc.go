@@ -6,6 +6,7 @@
 //	roles.go, guess.go         [Assign] the roles of a result: by words that the values bear out, then by values alone
 //	judge_*.go                 let the cells overrule a heading, one role in each file
 //	doubt.go                   lists what a person must decide
+//	findings.go                knows results that are words
 //	wide.go                    finds the tests of a file that has a column for each
 //	mapping.go                 [Map] a file's fields to a table's columns
 //	personal.go                finds names, addresses and phone numbers

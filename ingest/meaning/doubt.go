@@ -11,7 +11,7 @@ type Doubt struct {
 
 // Doubts lists the roles of a result for which two columns are close, or none fits.
 func (a *Assignment) Doubts() (all []Doubt) {
-	for _, role := range []Role{Patient, Test, Value, Time, Unit, Low, High} {
+	for _, role := range []Role{Patient, Test, Value, Time, Unit, Low, High, Specimen} {
 		rivals := slices.DeleteFunc(slices.Clone(a.rivals[role]), func(c *column) bool {
 			isCopy := a.holders[role] != nil && slices.Equal(c.Cells, a.holders[role].Cells)
 			return a.roleOf(c) != NoRole || c.isBlank() || isCopy
@@ -33,7 +33,8 @@ func (a *Assignment) Candidates(role Role) (headings []string) {
 	for _, c := range a.columns {
 		isFree := a.roleOf(c) == NoRole || a.roleOf(c) == role
 		isLikely := role != Patient || c.mostly(identifierCell)
-		if isFree && isLikely && !c.isBlank() && c.suits(role) && !c.words.identifies() {
+		suits := c.suits(role) || role == Value && c.holdsCodes() // any words may be results
+		if isFree && isLikely && !c.isBlank() && suits && !c.words.identifies() {
 			headings = append(headings, c.Heading)
 		}
 	}

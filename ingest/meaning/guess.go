@@ -32,8 +32,10 @@ func (a *Assignment) guessByValues() {
 	if value := a.holders[Value]; a.basis[Range] >= byValues && (value == nil || !a.holders[Range].encloses(value)) {
 		a.holders[Range] = nil
 	}
+	a.findWordResults()
 	a.judgeValue()
 	a.judgeTest()
+	a.findTestOfWords()
 	a.judgeTestName()
 	a.guess(ResultID, (*column).numbersRows)
 	a.guess(Patient, a.recursLikePatients)

@@ -28,7 +28,10 @@ const (
 	Test
 	TestName
 	Status
-	Clock // the time of day, if Time has only the date
+	Clock    // the time of day, if Time has only the date
+	Organism // of a culture, on which each antibiotic is tested
+	Specimen // if it belongs to the identity of the tests
+	Tests    // in a wide file, the columns that a person has called tests; they are declared with | between them
 	roleCount
 )
 
@@ -100,6 +103,11 @@ var phrases = [roleCount][]phrase{
 		{word.Label, word.Code | word.Observation, 0.7},
 		{word.Test, word.Nothing, 0.6},
 	},
+	Organism: {{word.Organism, word.Name | word.Label | word.Code | word.Result, 1}},
+	Specimen: {
+		{word.Sample, word.Kind | word.Original | word.Name | word.Label | word.Code, 1},
+		{word.Specimen, word.Sample | word.Kind | word.Name | word.Label | word.Code, 1},
+	},
 	Status: {
 		{word.Status | word.Result, ofResult | word.Code | word.Flag | word.Name | word.Label, 1},
 		{word.Status, ofResult | word.Code | word.Value | word.Report | word.Order | word.Sample | word.Name |
@@ -147,20 +155,22 @@ func (c *column) suits(role Role) bool {
 	case Low, High:
 		return c.holdsNumbers()
 	case Value: // most results may be words
-		return c.holdsNumbers() || !c.isTyped() && c.share(numberCell) > 0
+		return c.holdsNumbers() || !c.isTyped() && (c.share(numberCell) > 0 || c.holdsFindings())
 	case Time:
 		return c.holdsDates() && !c.words.HasAny(word.Birth) && !measure.IsPersonalDate(c.Heading)
 	case Sign:
 		return c.holdsSigns(0.7) || c.filled == 0 && c.holdsCodes()
 	case Unit:
 		return c.holdsCodes() && (!c.holdsNumbers() || c.words.HasAny(word.ID|word.Code))
-	case TestName:
+	case TestName, Organism:
 		return c.holdsCodes() && !c.holdsNumbers()
 	case Status: // "state" may be a part of an address
 		return !c.holdsFractions() && (c.words.Letters != "state" || c.filled == 0 || c.mostly(statusCell))
 	case ResultID: // "result_num" may be the value
 		isQuantity := c.words.HasAny(word.Numeral) && c.holdsNumbers() && !c.mostly(longNumberCell)
 		return c.holdsCodes() && (!isQuantity || len(c.counts) == c.filled)
+	case Patient: // PT may be the prothrombin time, even if a few of its cells have no fraction
+		return c.holdsCodes() && !(c.words.Letters == "pt" && c.holdsNumbers() && c.share(shortNumberCell) > 0.9)
 	}
 	return c.holdsCodes()
 }
@@ -175,6 +185,10 @@ type Assignment struct {
 	rivals     [roleCount][]*column // about as likely as the holder
 	faults     [roleCount]string    // what the cells say against the holder
 	valueParts []*column            // they have results that the Value lacks
+	namesBlood bool
+
+	tests       []TestColumn // once the file is taken for wide
+	chosenTests string       // see Tests
 }
 
 // basis says what a role rests on.
@@ -197,14 +211,14 @@ func Assign(columns []Column, declared map[Role]string) *Assignment {
 }
 
 func assign(columns []*column, declared map[Role]string) *Assignment {
-	a := &Assignment{columns: columns}
+	a := &Assignment{columns: columns, chosenTests: declared[Tests]}
 	for role, text := range declared {
-		a.declared[role] = text == NoColumn
-		if i := slices.IndexFunc(columns, func(c *column) bool { return c.Heading == text }); i >= 0 {
+		a.declared[role] = text == NoColumn || role == Tests
+		if i := slices.IndexFunc(columns, func(c *column) bool { return c.Heading == text }); i >= 0 && role != Tests {
 			a.holders[role], a.declared[role] = columns[i], true
 		}
 	}
-	for role := Patient; role < roleCount; role++ {
+	for role := Patient; role <= Organism; role++ {
 		a.choose(role, func(c *column) float64 { return a.rate(c, role) })
 	}
 
@@ -238,6 +252,7 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 			}
 		}
 	}
+	a.judgeSpecimen()
 	return a
 }
 
@@ -394,6 +409,7 @@ func OfTable(snap measure.Snapshot, t *schema.Table) *Assignment {
 	}
 
 	a := Assign(columns, declared)
+	a.choose(Specimen, func(c *column) float64 { return a.rate(c, Specimen) })
 	for role := range roleCount {
 		if a.basis[role] != byWords {
 			a.holders[role] = nil

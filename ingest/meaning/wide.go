@@ -17,8 +17,6 @@ type TestColumn struct {
 
 var fourDigitCell = regexp.MustCompile(`^\d{4}$`)
 
-var findingCell = regexp.MustCompile(`(?i)^(neg|pos|(not[ _]|non-?)?(detected|reactive)|trace|[-+]+$|[sir]$)`)
-
 // Wideness says how much speaks for a file having a column for each test.
 type Wideness uint8
 
@@ -79,7 +77,7 @@ func (a *Assignment) holdsMeasurements(c *column) bool {
 func (a *Assignment) TestColumns() (tests []TestColumn) {
 	for i, c := range a.columns {
 		isUnused := c.isBlank() && c.words.saysNothing() // nobody has had that test this month
-		if a.namesATest(c) && (a.holdsMeasurements(c) || isUnused || c.mostly(findingCell)) {
+		if a.namesATest(c) && (a.holdsMeasurements(c) || isUnused || c.holdsFindings()) {
 			isGuess := !c.isBlank() && !c.holdsFractions() && c.words.Bracket == ""
 			tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: isGuess})
 		}
@@ -95,7 +93,13 @@ func (a *Assignment) TestColumns() (tests []TestColumn) {
 			}
 		}
 	}
+	a.tests = tests
+	a.judgeSpecimen()
 	return tests
+}
+
+func (a *Assignment) isTest(c *column) bool {
+	return slices.ContainsFunc(a.tests, func(t TestColumn) bool { return a.columns[t.Index] == c })
 }
 
 // namesATest reports whether a heading may be that of an analyte, such as "Platelet count (G/L)" or "K result".

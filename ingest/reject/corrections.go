@@ -41,8 +41,9 @@ func NewCorrections(file *dialect.File, table *schema.Table, plan *convert.Plan,
 
 	c := &Corrections{file: file, hashers: make([]*cellHasher, file.Width), limit: rejectedLines}
 	for i, field := range fields {
-		// A rejected line still has the cells of a merged field apart, and its ranges whole, so neither compares.
-		if field >= 0 && c.hashers[field] == nil && !file.IsMerged(field) && !file.IsLimit(field) {
+		// A rejected line still has the cells of a merged field apart, and its limits as they were sent.
+		isRewritten := field < 0 || file.IsMerged(field) || file.IsLimit(field) || file.HoldsLimits(field)
+		if !isRewritten && c.hashers[field] == nil {
 			c.hashers[field] = newCellHasher(table.Columns[i], i, plan)
 		}
 	}

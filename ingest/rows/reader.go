@@ -41,6 +41,7 @@ type Reader struct {
 	Trailer []dialect.SkippedLine
 
 	file    *dialect.File // as sent
+	results *dialect.File // as it is converted
 	wide    *dialect.Wide // or nil
 	part    *Part         // or nil
 	current *Chunk
@@ -90,7 +91,7 @@ func newReader(file *dialect.File) *Reader {
 		n = converters() + 1
 	}
 	r := &Reader{
-		file: file.AsSent(), wide: file.Wide, normalizer: file.AsSent().NewNormalizer(),
+		file: file.AsSent(), results: file, wide: file.Wide, normalizer: file.AsSent().NewNormalizer(),
 		ordered: make(chan *Chunk, n), work: make(chan *Chunk, n), free: make(chan *Chunk, n),
 	}
 	for range n {

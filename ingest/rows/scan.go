@@ -118,6 +118,7 @@ func (r *Reader) dispatchRepaired(c *Chunk) {
 }
 
 func (r *Reader) dispatchRecords(c *Chunk) {
+	r.results.NormalizeResults(&c.Chunk)
 	c.ready = make(chan struct{})
 	if r.converting.Load() {
 		r.work <- c

@@ -66,6 +66,18 @@ func (m *Move) addDisplaced(columns columnMap, occurs func(heading string) bool)
 // rewriteTarget returns the next target of a mapping's entry, or else the column that is gone. A reference range needs
 // both of its columns, since the other one alone would get the whole cell.
 func (m *Move) rewriteTarget(to string) (next, gone string) {
+	if s, ok := m.From.ParseSpecimenTarget(to); ok { // the tests stay apart even if the specimen's column goes
+		test, exists := m.target(s.Test)
+		if !exists {
+			return "", s.Test
+		}
+		column, isKept := m.rename(s.Column)
+		if !isKept {
+			column = ""
+		}
+		return schema.SpecimenTarget{Test: test, Column: column, NamesBlood: s.NamesBlood}.String(), ""
+	}
+
 	columns := m.From.FilledColumns(to)
 	for i, column := range columns {
 		var ok bool

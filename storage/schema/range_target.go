@@ -1,6 +1,9 @@
 package schema
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // RangeSeparator joins the two columns of a mapping's entry for a reference range, as in Range:ref_low..ref_high.
 const RangeSeparator = ".."
@@ -30,6 +33,9 @@ func (t *Table) RangeColumns(target string) (low, high string, ok bool) {
 func (t *Table) FilledColumns(target string) []string {
 	if low, high, ok := t.RangeColumns(target); ok {
 		return []string{low, high}
+	}
+	if s, ok := t.ParseSpecimenTarget(target); ok {
+		return slices.DeleteFunc([]string{s.Test, s.Column}, func(name string) bool { return name == "" })
 	}
 	return []string{target}
 }

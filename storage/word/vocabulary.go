@@ -52,6 +52,8 @@ const (
 	CivilNumber
 	Kind
 	Method
+	Specimen // its kind, such as urine
+	Organism
 	Original
 	Other // makes a heading mean another thing than its other words say, as in "critical low"
 
@@ -139,10 +141,12 @@ var wordsByConcept = map[Concepts]string{
 		"cidade woonplaats miasto",
 	Contact: "phone telephone tel telefon telefono telefone telefoon tlf mobile mobil handy rufnummer portable " +
 		"movil celular cellulare gsm fax email mail courriel correo puhelin telecom",
-	CivilNumber: "ssn socialsecurity svnr kvnr versichertennummer bsn pesel dni cpf nir fiscale passport",
-	Kind:        "type typ tipo art category class material",
-	Method:      "method methode metodo",
-	Original:    "source original orig raw lborres lborresu lbornrlo lbornrhi",
+	CivilNumber:     "ssn socialsecurity svnr kvnr versichertennummer bsn pesel dni cpf nir fiscale passport",
+	Kind:            "type typ tipo art category class",
+	Method:          "method methode metodo",
+	Specimen | Kind: "material materiale materiaal biomaterial",
+	Organism:        "organism microorganism pathogen bacteria bacterium species erreger keim germe germen microorganismo",
+	Original:        "source original orig raw lborres lborresu lbornrlo lbornrhi",
 	Other: "critical crit panic alarm alert detection lod loq previous prev prior vorwert delta death died " +
 		"discharge entlassung export created updated modified year month row line zeile count weight height dose " +
 		"price cost marital smoking fasting pregnancy care nursing system instrument device panel group",

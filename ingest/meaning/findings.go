@@ -1,0 +1,77 @@
+package meaning
+
+import (
+	"regexp"
+
+	"github.com/assaydb/assay/storage/word"
+)
+
+var (
+	// findingCell matches a folded result that is a word or a grade.
+	findingCell = regexp.MustCompile(`^([sirn]|sdd|ns|[-+±]+|\(?[1-4]?\+\)?|\+[1-4]|\+/-|nil|none|small|moderate|large|few|` +
+		`many|rare|occasional|clear|turbid|cloudy|hazy|straw|amber|(pale |light |dark )?yellow)$|` +
+		`^(not[ _]?|non[ -]?|un|nicht |no |ab|weak(ly)? )?(neg|pos)($|\W|[ai]ti[vfe]|aty|yty)|` +
+		`^(not[ _]?|non[ -]?|un|nicht |no |ab)?(detect|reacti|reakti|trace|spur|a[bu]sent|present|normal$|equivocal|` +
+		`indeterminate|nachweisbar|growth|suscept|sensi[bt]|interm[e]di|resist)|` +
+		`^(отриц|полож|не обнаруж|обнаруж|следы|чувств|устойч|резист|αρνητ|θετικ|[阴阳陰陽]性|敏感|耐药|中介|耐性|感性)`)
+	// flagCell matches what says whether a result lies in its range.
+	flagCell = regexp.MustCompile(`(?i)^(hh?|ll?|n|a|[↑↓*!]+|high|low|normal|abnormal|critical.*)$`)
+)
+
+// holdsFindings reports whether most cells are known results in words, such as "absent", 2+ or the R of "resistant".
+// Flags share "normal" and N with those, so some cell must be no flag.
+func (c *column) holdsFindings() bool {
+	findings, hasOwn := 0, false
+	for cell, n := range c.counts {
+		if findingCell.MatchString(word.Fold(cell)) {
+			findings += n
+			hasOwn = hasOwn || !flagCell.MatchString(cell)
+		}
+	}
+	return hasOwn && 10*findings > 7*c.filled
+}
+
+// findWordResults gives a file without numeric results its value: known findings under any heading, or any words under
+// a heading that says "result".
+func (a *Assignment) findWordResults() {
+	isClear := a.choose(Value, func(c *column) float64 {
+		switch isNamed := c.words.score(Value) >= sureScore; {
+		case c.isTyped() || c.isBlank() || !c.holdsCodes():
+			return 0
+		case isNamed && !c.words.HasAny(word.Observation):
+			return 2
+		case c.holdsFindings() && (c.words.saysNothing() || c.words.HasAny(word.Flag|word.Result|word.Test)):
+			return 1
+		}
+		return 0
+	})
+	if value := a.holders[Value]; isClear && value.words.HasAny(word.Flag|word.Result|word.Value) {
+		a.basis[Value] = byWords
+	}
+}
+
+// findTestOfWords finds the test of results whose size says nothing. It differs between the results of one sample, and
+// recurs in the next.
+func (a *Assignment) findTestOfWords() {
+	value, time := a.holders[Value], a.holders[Time]
+	if value == nil || value.holdsNumbers() || time == nil {
+		return
+	}
+	samples := &column{Column: Column{Cells: make([]string, len(time.Cells))}}
+	for _, role := range []Role{Patient, Time, Organism} {
+		for row := 0; row < len(time.Cells) && a.holders[role] != nil; row++ {
+			samples.Cells[row] += a.holders[role].Cells[row] + "\x00"
+		}
+	}
+	isClear := a.choose(Test, func(c *column) float64 {
+		further, groups := c.variants(samples)
+		if !a.mayBeTest(c) || 3*len(c.counts) > c.filled || 2*further < c.filled-groups || further < minRows {
+			return 0
+		}
+		return float64(further) / float64(c.filled)
+	})
+	if isClear {
+		a.basis[Test] = byValues
+	}
+	a.dropRivals(Test, func(c *column) bool { return c.isTwinOf(a.holders[Test]) })
+}

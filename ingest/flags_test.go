@@ -56,9 +56,15 @@ func TestFlagsAreCutOnlyInTheValue(t *testing.T) {
 	}
 }
 
-func TestFlagsStayWordsWithoutTheOption(t *testing.T) {
+func TestFlagsAreCutInEveryTableOfResults(t *testing.T) {
 	r := newFlagRig(t)
-	rec := r.mustSend("t", "test,v,volume\nK,4.1,1.5\nK,5.9 H,2 L\n", "")
+	r.mustSend("t", "test,v,volume\nK,5.9 H,1.5\n", "")
+	r.wantRows("t", "K,5.90,NULL,1.5,NULL")
+}
+
+func TestFlagsStayWordsOnRequest(t *testing.T) {
+	r := newFlagRig(t)
+	rec := r.mustSend("t", "test,v,volume\nK,4.1,1.5\nK,5.9 H,2 L\n", "flags=keep")
 	r.wantRows("t", "K,4.10,NULL,1.5,NULL|K,NULL,5.9 H,NULL,2 L")
 	if said := fmt.Sprint(rec.Warnings); strings.Count(said, "flags=cut") != 1 {
 		t.Errorf("warnings: %s", said)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -26,7 +27,11 @@ func Preview(ctx context.Context, head io.Reader, whole bool, limit int64, opts 
 		return Sniff(ctx, body, opts)
 	}
 
-	text, err := io.ReadAll(io.LimitReader(body, limit+1))
+	var lines io.Reader = body
+	if body.IsBundle() { // a part of one would be no JSON
+		lines, opts.Preset = source.NewBundle(body), dialect.PresetFHIR
+	}
+	text, err := io.ReadAll(io.LimitReader(lines, limit+1))
 	cut := !whole
 	switch {
 	case int64(len(text)) > limit:

@@ -33,7 +33,7 @@ func (tc tableCmd) settleQuestions(
 			return nil, err
 		case answer == "":
 			return nil, cli.Usagef("nothing was created; answer with --%s", flagOf(q.Role))
-		case slices.Contains(q.Choices, answer):
+		case slices.Contains(q.Choices, answer), q.Several && strings.Contains(answer, "|"):
 		case b.Column(answer) == nil && strings.EqualFold(answer, "none"):
 			answer = ""
 		case b.Column(answer) == nil:
@@ -50,6 +50,9 @@ func quotedChoices(q blueprint.Question) string {
 	quoted := slices.Clone(q.Choices)
 	for i, heading := range quoted {
 		quoted[i] = fmt.Sprintf("%q", heading)
+	}
+	if q.Several && len(quoted) > 1 {
+		quoted = append(quoted, "several with | between them")
 	}
 	return strings.Join(quoted, " or ")
 }

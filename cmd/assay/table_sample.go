@@ -41,6 +41,7 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	for _, role := range roleFlags(&blueprint.Blueprint{}) {
 		fl.String(role.name, "", role.usage)
 	}
+	fl.String("tests", "", "in a sample with a column for each test, further such columns, with | between them")
 	fl.StringSliceVar(&f.key, "key", nil, "columns that tell one result of a hospital from its others")
 	fl.StringSliceVar(&f.omit, "omit", nil, "columns of the sample to leave out")
 	fl.StringSliceVar(&f.keep, "keep", nil, "columns to keep as they are, even if they could identify a patient")

@@ -25,7 +25,8 @@ func (h uploadHandlers) blueprintRoute() route {
 		id: "proposeTable", tag: "uploads", nodeLocal: relay.Uploads,
 		summary: "Propose a table for files like this one",
 		rule:    gate.Needs(access.Load), audit: trail.Ahead,
-		params:     append(ingest.DialectParameters(), "patient_column", "test_column", "value_column", "layout"),
+		params: append(ingest.DialectParameters(), "patient_column", "test_column", "value_column", "tests_column",
+			"layout"),
 		readsCells: true,
 		request:    noBody(),
 		responses:  okJSON[blueprint.Blueprint]("the proposal"),
@@ -72,7 +73,7 @@ func (h uploadHandlers) withSample(w http.ResponseWriter, r *http.Request, answe
 func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 	return h.withSample(w, r, func(file *ingest.Sniffed) any {
 		chosen := map[meaning.Role]string{}
-		for _, role := range []string{"patient", "test", "value"} {
+		for _, role := range []string{"patient", "test", "value", "tests"} {
 			if heading := paramsOf(r).text(role + "_column"); heading != "" {
 				chosen[blueprint.Roles()[role]] = heading
 			}

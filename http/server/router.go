@@ -67,6 +67,11 @@ func unmatched(err error, r *http.Request) error {
 		switch he.Code {
 		case http.StatusNotFound:
 			e := errs.New(errs.NotFound, errcode.NoRoute, "no endpoint at %q", r.URL.Path)
+			// curl -T adds the file's name to a URL that ends with a slash.
+			if parts := strings.Split(r.URL.Path, "/"); r.Method == http.MethodPut && isBelowTable(parts) {
+				load := strings.Join(parts[:4], "/") + "/load"
+				return e.WithHint("to load a file, send it to %s", load).Suggest(load)
+			}
 			if short := strings.TrimRight(r.URL.Path, "/"); short != r.URL.Path && short != "" {
 				return e.WithHint("remove the trailing slash").Suggest(short)
 			}
@@ -76,6 +81,11 @@ func unmatched(err error, r *http.Request) error {
 		}
 	}
 	return err
+}
+
+// isBelowTable reports whether the parts of a path are those of /v1/tables/TABLE/NAME, or of /v1/tables/TABLE/load/NAME.
+func isBelowTable(parts []string) bool {
+	return len(parts) > 4 && parts[1] == "v1" && parts[2] == "tables" && (len(parts) == 5 || parts[4] == "load")
 }
 
 // writeUnrouted responds to a path or method that matches no route.

@@ -68,6 +68,7 @@ type Column struct {
 	Guess      bool     `json:"guess,omitempty"`      // its heading does not prove its role
 	Examples   []string `json:"examples,omitempty"`   // of a guess
 	Identifies string   `json:"identifies,omitempty"` // why it is left out
+	NoTest     string   `json:"no_test,omitempty"`    // in a file with a column for each test, why it is none
 }
 
 // Use says what becomes of the cells of a column that the table does not get.

@@ -1,7 +1,6 @@
 package blueprint
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -23,9 +22,10 @@ type Choices struct {
 	Unprotected, LoadDoubtful, SharedNumbers bool
 }
 
-// RoleNames lists the roles that a person can choose, in the order in which they are shown.
+// RoleNames lists the roles that a person can choose, in the order in which they are shown. The last names any
+// number of further tests in a wide file, with | between them.
 func RoleNames() []string {
-	return []string{"patient", "time", "test", "name", "value", "unit", "ref_low", "ref_high", "specimen"}
+	return []string{"patient", "time", "test", "name", "value", "unit", "ref_low", "ref_high", "specimen", "tests"}
 }
 
 // heading returns the member of the blueprint that has the heading for one of RoleNames.
@@ -34,6 +34,7 @@ func (b *Blueprint) heading(role string) *string {
 	return map[string]*string{
 		"patient": &b.Patient, "time": &m.Time, "test": &m.Test, "name": &m.Name, "value": &m.Value, "unit": &m.Unit,
 		"ref_low": &m.RefLow, "ref_high": &m.RefHigh, "specimen": &b.Specimen,
+		"tests": new(string), // Column.ReadAs says which they are
 	}[role]
 }
 
@@ -57,9 +58,17 @@ func (c Choices) Propose(sample *infer.Sniffed) (*Blueprint, error) {
 		b.Patient = ""
 	}
 
-	needed := slices.Collect(maps.Values(c.Roles))
+	for heading := range strings.SplitSeq(c.Roles["tests"], "|") {
+		if column := b.Column(strings.TrimSpace(heading)); heading != "" && (column == nil || column.ReadAs != AsTest) {
+			return nil, errs.New(errs.Invalid, "bad-parameter", "%q is no column of a sample with a column for each test",
+				heading)
+		}
+	}
+	var needed []string
 	for role, heading := range c.Roles {
-		*b.heading(role) = heading
+		if *b.heading(role) = heading; role != "tests" {
+			needed = append(needed, heading)
+		}
 	}
 	if c.Key != nil {
 		b.Key, needed = *c.Key, append(needed, *c.Key...)
@@ -134,6 +143,8 @@ func (b *Blueprint) Describe(c Column) string {
 		roles = append(roles, "part of "+c.PartOf)
 	case w != nil && is(w.Column) && len(b.Key) > 0:
 		roles = append(roles, "withdrawn when "+strings.Join(w.Values, ", "))
+	case c.NoTest != "" && len(roles) == 0:
+		roles = append(roles, "no test: "+c.NoTest)
 	}
 	if c.Guess && len(roles) > 0 {
 		roles = append(roles, "a guess from values like "+strings.Join(c.Examples, " | "))

@@ -3,6 +3,7 @@ package blueprint
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/meaning"
@@ -26,7 +27,9 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 	}
 	declared := map[meaning.Role]string{}
 	for role, heading := range chosen {
-		if c := b.Column(heading); c != nil {
+		if role == meaning.Tests {
+			declared[role] = strings.Join(b.headingsIn(heading), "|")
+		} else if c := b.Column(heading); c != nil {
 			declared[role] = c.Heading
 		} else if heading == "" {
 			declared[role] = meaning.NoColumn
@@ -36,6 +39,9 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 	p.roles = meaning.Assign(p.fields, declared)
 
 	b.Patient = p.roles.Named(meaning.Patient)
+	if declared[meaning.Tests] != "" && layout == "" {
+		layout = LongLayout
+	}
 	wideness := p.roles.Wideness()
 	isWide := wideness != meaning.NotWide
 	switch {
@@ -58,11 +64,24 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 		}
 	}
 	p.ask(isWide)
+	if _, isAnswered := chosen[meaning.Tests]; !isAnswered {
+		p.askTests()
+	}
 	if c := b.Column(b.Measure.Time); c != nil && c.Type.Kind == schema.Date && p.roles.Heading(meaning.Clock) == "" {
 		b.Measure.TimeZone = "UTC" // in another, a day would begin on the one before for those who ask in UTC
 	}
 	b.LeaveRoom()
 	return b
+}
+
+// headingsIn returns the headings of the columns in a list with | between them.
+func (b *Blueprint) headingsIn(list string) (headings []string) {
+	for name := range strings.SplitSeq(list, "|") {
+		if c := b.Column(strings.TrimSpace(name)); c != nil {
+			headings = append(headings, c.Heading)
+		}
+	}
+	return headings
 }
 
 type proposer struct {

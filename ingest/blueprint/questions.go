@@ -9,9 +9,12 @@ import (
 
 // Question asks which column has a role. The blueprint has the first choice, or else none.
 type Question struct {
-	Role    string   `json:"role"` // patient, a member of the measure, or layout
+	Role    string   `json:"role"` // patient, a member of the measure, specimen, tests or layout
 	Text    string   `json:"text"`
 	Choices []string `json:"choices"` // headings, or layouts
+
+	// Several says that any number of the choices may be the answer, with | between them. The blueprint has none.
+	Several bool `json:"several,omitempty"`
 }
 
 // Roles has the roles that a person can choose, by their names in a blueprint.
@@ -19,7 +22,7 @@ func Roles() map[string]meaning.Role {
 	return map[string]meaning.Role{
 		"patient": meaning.Patient, "time": meaning.Time, "test": meaning.Test, "name": meaning.TestName,
 		"value": meaning.Value, "unit": meaning.Unit, "ref_low": meaning.Low, "ref_high": meaning.High,
-		"specimen": meaning.Specimen,
+		"specimen": meaning.Specimen, "tests": meaning.Tests,
 	}
 }
 
@@ -32,7 +35,7 @@ func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) 
 	for name, named := range Roles() {
 		if named == role && len(choices) > 0 {
 			text := fmt.Sprintf("Which column has %s? %s", what[role], why)
-			p.Questions = append(p.Questions, Question{name, text, choices})
+			p.Questions = append(p.Questions, Question{Role: name, Text: text, Choices: choices})
 		}
 	}
 }
@@ -42,8 +45,23 @@ func (p *proposer) askLayout() {
 	if p.HasMeasure() {
 		slices.Reverse(choices)
 	}
-	p.Questions = append(p.Questions, Question{"layout", "Is each column of numbers a test? Then a long table gets a " +
-		"row for each result. Otherwise a wide one keeps the file's columns.", choices})
+	const text = "Is each column of results a test? Then a long table gets a row for each result. Otherwise a wide " +
+		"one keeps the file's columns."
+	p.Questions = append(p.Questions, Question{Role: "layout", Text: text, Choices: choices})
+}
+
+// askTests asks once about all columns of a wide file whose cells could be results, but also identify a person or be
+// free text. As results, they would be open to every analyst.
+func (p *proposer) askTests() {
+	q := Question{Role: "tests", Text: "Which of these columns hold the results of a test?", Several: true}
+	for _, c := range p.Columns {
+		if c.NoTest == meaning.Unsure {
+			q.Choices = append(q.Choices, c.Heading)
+		}
+	}
+	if len(q.Choices) > 0 {
+		p.Questions = append(p.Questions, q)
+	}
 }
 
 // ask adds a question wherever two columns are close, or none fits. isWide says that a line may have several results.
@@ -88,7 +106,7 @@ func (p *proposer) ask(isWide bool) {
 	case p.HasMeasure() || isWide || p.Patient == "" && p.roles.Heading(meaning.Time) == "":
 	case hasValue && !hasTest:
 		p.addQuestion(meaning.Test, without, p.roles.Candidates(meaning.Test))
-	case hasTest && !hasValue:
+	case hasTest, p.Patient != "" && p.roles.Heading(meaning.Time) != "":
 		p.addQuestion(meaning.Value, without, p.roles.Candidates(meaning.Value))
 	}
 }

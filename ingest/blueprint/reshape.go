@@ -1,7 +1,6 @@
 package blueprint
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -39,8 +38,6 @@ func (p *proposer) proposeRange() {
 	p.addLimits()
 }
 
-var unitInHeading = regexp.MustCompile(`^(.+?)\s*[(\[]([^)\]]+)[)\]]$`)
-
 // proposeTests turns a file with a column for each test into a table with a row for each result.
 func (p *proposer) proposeTests(tests []meaning.TestColumn) {
 	if len(tests) == 0 {
@@ -60,10 +57,8 @@ func (p *proposer) proposeTests(tests []meaning.TestColumn) {
 	columnOf := map[meaning.Role]string{meaning.Unit: m.Unit, meaning.Low: m.RefLow, meaning.High: m.RefHigh}
 	for _, t := range tests {
 		c := p.use(t.Index, AsTest)
-		c.Test = &profile.Test{Code: c.Spelled, Columns: map[string]string{}}
-		if parts := unitInHeading.FindStringSubmatch(c.Spelled); parts != nil {
-			c.Test.Code, c.Test.Unit = parts[1], parts[2]
-		}
+		c.Test = &profile.Test{Columns: map[string]string{}}
+		c.Test.Code, c.Test.Unit = meaning.CutUnit(c.Spelled)
 		if c.Guess = t.Guess; t.Guess {
 			c.Examples = p.fields[t.Index].Examples()
 		}
@@ -74,9 +69,14 @@ func (p *proposer) proposeTests(tests []meaning.TestColumn) {
 	}
 	p.KeepWords = isMostlyUnreadable(cells)
 	p.keepCodesApart()
+	for i := range p.fields {
+		if p.Columns[i].ReadAs == "" {
+			p.Columns[i].NoTest = p.roles.NoTest(i)
+		}
+	}
 }
 
-// keepCodesApart handles headings such as "Bilirubin (total)" and "Bilirubin (direct)", whose brackets are no units.
+// keepCodesApart handles headings such as "Neutrophils (%)" and "Neutrophils (G/L)", which differ only in their unit.
 func (p *proposer) keepCodesApart() {
 	uses := map[string]int{}
 	for _, c := range p.Columns {
@@ -87,9 +87,6 @@ func (p *proposer) keepCodesApart() {
 	for _, c := range p.Columns {
 		if c.Test != nil && uses[strings.ToLower(c.Test.Code)] > 1 {
 			c.Test.Code = c.Spelled
-			if !meaning.IsUnit(c.Test.Unit) {
-				c.Test.Unit = ""
-			}
 		}
 	}
 }

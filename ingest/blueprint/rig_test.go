@@ -83,6 +83,18 @@ func (p *platform) send(file, query, warning string) *ingest.Receipt {
 	return r
 }
 
+// load requires that all lines of a file load, and approves it if it is held.
+func (p *platform) load(file, query string) {
+	p.t.Helper()
+	r, err := p.try(file, query)
+	if err != nil || r.Rejected > 0 {
+		p.t.Fatalf("%s: %v, with the receipt %+v", query, err, r)
+	}
+	if r.State == receipt.StateHeld {
+		ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward", txn.Choices{}))
+	}
+}
+
 // optOut creates the platform's opt-out list, and loads lines of a source and a patient into it.
 func (p *platform) optOut(lines string) {
 	ctx := access.WithPrincipal(p.t.Context(), access.Unrestricted("token"))

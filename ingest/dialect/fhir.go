@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -214,6 +215,10 @@ func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault str
 			cells[i] = limits[0]
 		case meaning.High:
 			cells[i] = limits[1]
+		case meaning.Unit: // the display text may be "gram per deciliter"
+			if strings.Contains(string(ch.Bytes(first(fhirUnitSystem))), "unitsofmeasure.org") {
+				cells[i] = first(fhirUnitCode, fhirUnit)
+			}
 		case meaning.Value:
 			var ok bool
 			if cells[i], ok = s.file.mergeCells(ch, cells[i], first(fhirComparator)); !ok {

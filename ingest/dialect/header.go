@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +22,9 @@ func (g *detector) readHeader(r *reading) error {
 	}
 
 	first, body := r.first(), r.body()
+	if g.hasLostLineEnds(first) {
+		return errNoLineEnds()
+	}
 	g.names = make([]string, len(first.cells))
 	if *g.dialect.Header {
 		g.header, g.headings = first, append(g.headings, first)
@@ -64,11 +68,35 @@ func (g *detector) scanFirstRecords() error {
 	}
 	return errs.New(errs.Limit, "line-too-long", "the first line is longer than %d bytes (max-line)",
 		min(g.limits.LineBytes, headBytes)).
-		WithHint("the header must end within the first %d bytes", headBytes)
+		WithHint("the header must end within the first %d bytes; %s", headBytes, keepLineEnds)
+}
+
+const keepLineEnds = "curl -d removes a file's line ends, so send it with curl -T or --data-binary"
+
+func errNoLineEnds() error {
+	return errs.New(errs.Invalid, "no-line-ends",
+		"the upload is a single line, and seems to have lost its line ends; nothing was loaded").
+		WithHint("%s; if it is one record, end it with a line end", keepLineEnds)
+}
+
+func (g *detector) lacksLineEnds() bool { return g.baseLine == 0 && !bytes.ContainsAny(g.head, "\r\n") }
+
+// hasLostLineEnds recognizes a file that has become one line. It begins with headings, and goes on with values.
+func (g *detector) hasLostLineEnds(x record) bool {
+	const manyCells = 100
+	values := slices.IndexFunc(x.kinds, cellKind.isValue)
+	isDeclared := g.opts.Header != "" || g.table != nil && len(x.cells) == len(g.table.Columns)
+	if !g.lacksLineEnds() || values < 0 || isDeclared || g.cfg.knows(x.cells[values]) {
+		return false
+	}
+	headings := newRecord(x.cells[:values])
+	return len(x.cells) >= manyCells || headings.familiarNames() >= 2 || slices.ContainsFunc(headings.cells, g.cfg.knows)
 }
 
 func (g *detector) checkFirstRecord(first *csvscan.Record) error {
 	switch line := first.Line + g.baseLine; {
+	case g.lacksLineEnds() && (first.Fault == csvscan.FaultStrayQuote || int64(first.Fields) > int64(g.limits.Columns)):
+		return errNoLineEnds()
 	case first.Fault != csvscan.NoFault:
 		return errs.New(errs.Meaning, "bad-header", "line %d: the first record cannot be read: %s", line, first.Fault).
 			WithHint("fix the line, skip it with skip=%d, or declare quote=none if its quotes are data", line)

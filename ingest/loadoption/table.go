@@ -217,7 +217,7 @@ var table = []Option{
 	},
 	{
 		Name: "flags", Group: Cells, Values: []string{"keep", "cut"},
-		Default: "cut in a table of results that was created from a sample, otherwise keep",
+		Default: "cut in a table with a measure, otherwise keep",
 		Meaning: "whether a number with a flag, such as 5.9 H, counts as a word, or is read without the flag",
 	},
 	{

@@ -95,9 +95,6 @@ func IsPlaceholder(cell string) bool {
 	return false
 }
 
-// IsUnit reports whether a text looks like a unit of laboratory results.
-func IsUnit(text string) bool { return unitCell.MatchString(text) }
-
 const (
 	clockPattern = `\d\d?:\d\d(:\d\d([.,]\d+)?)?( ?[AaPp][Mm])?`
 	compactDay   = `(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d`

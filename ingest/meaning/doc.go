@@ -7,7 +7,7 @@
 //	judge_*.go                 let the cells overrule a heading, one role in each file
 //	doubt.go                   lists what a person must decide
 //	findings.go                knows results that are words
-//	wide.go                    finds the tests of a file that has a column for each
+//	wide*.go, unit.go          find the tests of a file that has a column for each, and their units
 //	mapping.go                 [Map] a file's fields to a table's columns
 //	personal.go                finds names, addresses and phone numbers
 //	status.go                  knows the words that cancel a result

@@ -95,7 +95,7 @@ func (c *column) holdsSigns(fraction float64) bool {
 
 // limitsOf returns the numbers in a reference range. A limit that it lacks is infinite.
 func limitsOf(cell string) (low, high float64, ok bool) {
-	if at := strings.LastIndexByte(cell, ' '); at > 0 && IsUnit(cell[at+1:]) {
+	if at := strings.LastIndexByte(cell, ' '); at > 0 && unitCell.MatchString(cell[at+1:]) {
 		cell = cell[:at]
 	}
 	lowText, highText, ok := convert.SplitRange([]byte(cell))

@@ -1,7 +1,6 @@
 package meaning
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,10 +11,8 @@ import (
 type TestColumn struct {
 	Index  int
 	Beside map[Role]int // its Unit, Low and High
-	Guess  bool         // it has neither a unit nor fractions, as the number of a room has not
+	Guess  bool         // it has neither a unit nor fractions, and as few values as the number of a floor
 }
-
-var fourDigitCell = regexp.MustCompile(`^\d{4}$`)
 
 // Wideness says how much speaks for a file having a column for each test.
 type Wideness uint8
@@ -31,69 +28,72 @@ const (
 // Wideness judges the layout of a file.
 func (a *Assignment) Wideness() Wideness {
 	const many = 5
-	numeric := slices.DeleteFunc(slices.Clone(a.columns), func(c *column) bool {
-		return !a.namesATest(c) || !a.holdsMeasurements(c)
+	tests := slices.DeleteFunc(slices.Clone(a.columns), func(c *column) bool {
+		isPartOfResult := len(c.words.Unknown) == 0 && c.words.HasAny(ofResult|word.Value|word.Reference|word.Flag)
+		return c.isBlank() || isPartOfResult || a.whyNoTest(c) != ""
 	})
-	time := a.holders[Time]
-	isEnough := len(numeric) >= 4 || len(numeric) >= 2 && time != nil
-	if !isEnough || a.holders[Patient] == nil || a.isLong(numeric) {
+	time, patient := a.holders[Time], a.holders[Patient]
+	isEnough := len(tests) >= 4 && patient != nil || len(tests) >= 2 && time != nil ||
+		len(tests) == 1 && time != nil && patient != nil && a.holders[Test] == nil && !a.mayHaveTest(tests[0])
+	if !isEnough || a.isLong(tests) {
 		return NotWide
 	}
 
-	isOfSamples := a.holders[SampleID] != nil || time != nil && time.words.HasAny(word.Sampling|word.Sample)
+	isOfSamples := a.holders[SampleID] != nil || a.holders[Organism] != nil ||
+		time != nil && time.words.HasAny(word.Sampling|word.Sample)
 	hasUnits := slices.ContainsFunc(a.columns, func(c *column) bool {
-		return IsUnit(bracketedText(c.Heading)) || c.words.HasAny(word.Unit) && c.mostly(unitCell)
+		return c.hasUnitInHeading() || c.words.HasAny(word.Unit) && c.mostly(unitCell)
 	})
 	switch {
+	case len(tests) == 1:
 	case isOfSamples || hasUnits:
 		return SurelyWide
-	case len(numeric) >= many:
+	case len(tests) >= many:
 		return ProbablyWide
 	}
 	return PerhapsWide
 }
 
-// bracketedText returns the unit in "K (mmol/L)". A load has replaced its slash.
-func bracketedText(heading string) string {
-	return strings.ReplaceAll(strings.Trim(word.Bracketed(heading), "()[]"), "_", "/")
-}
-
-// holdsMeasurements tells results from the numbers that belong to a patient, such as an insurer's.
-func (a *Assignment) holdsMeasurements(c *column) bool {
-	if !c.holdsNumbers() || c.holdsDates() {
-		return false
-	}
-	if c.holdsFractions() || c.words.Bracket != "" || a.holders[Patient] == nil {
-		return true
-	}
-	further, patients := c.variants(a.holders[Patient])
-	isConstant := further == 0 && c.filled-patients >= minRows/2 && len(c.counts) > 1
-	isSerial := c.share(fourDigitCell) == 1 && len(c.counts) == patients && patients >= 4*minRows
-	return !isConstant && !isSerial && !c.mostly(longNumberCell)
+// mayHaveTest reports whether some column could name the tests of the results in another.
+func (a *Assignment) mayHaveTest(value *column) bool {
+	return a.holders[Unit] != nil && a.holders[Value] == value || slices.ContainsFunc(a.free(), func(c *column) bool {
+		return c != value && !c.isBlank() && c.words.saysNothing() && !c.holdsNumbers() && c.holdsCodes()
+	})
 }
 
 // TestColumns returns the columns that each hold one test's results. It takes from them the roles that were guessed
 // for a result.
-func (a *Assignment) TestColumns() (tests []TestColumn) {
-	for i, c := range a.columns {
-		isUnused := c.isBlank() && c.words.saysNothing() // nobody has had that test this month
-		if a.namesATest(c) && (a.holdsMeasurements(c) || isUnused || c.holdsFindings()) {
-			isGuess := !c.isBlank() && !c.holdsFractions() && c.words.Bracket == ""
-			tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: isGuess})
-		}
-	}
+func (a *Assignment) TestColumns() []TestColumn {
+	const fewValues = 5
 	for _, role := range []Role{Test, TestName, Value, Sign, Unit, Low, High, Range} {
 		a.holders[role] = nil
 	}
-	a.valueParts = nil
+	if !a.declared[Specimen] {
+		a.holders[Specimen] = nil
+	}
+	a.valueParts, a.tests = nil, nil
+
+	var tests []TestColumn
+	for i, c := range a.columns {
+		isChosen := strings.Contains("|"+strings.ToLower(a.chosenTests)+"|", "|"+strings.ToLower(c.Heading)+"|")
+		if !isChosen && a.whyNoTest(c) != "" {
+			continue
+		}
+		isEvident := isChosen || c.isBlank() || c.holdsFractions() || c.hasUnitInHeading() || c.holdsFindings() ||
+			len(c.counts) > fewValues || 2*len(c.counts) > c.filled
+		tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: !isEvident})
+		if role := a.roleOf(c); role != NoRole && role != Patient {
+			a.holders[role] = nil
+		}
+	}
+	a.tests = tests
 	for i, c := range a.columns {
 		for _, role := range []Role{Unit, Low, High} {
-			if c.words.score(role) > 0 && c.suits(role) && !a.namesATest(c) {
+			if c.words.score(role) > 0 && c.suits(role) && !a.isTest(c) {
 				a.placeBeside(tests, role, i)
 			}
 		}
 	}
-	a.tests = tests
 	a.judgeSpecimen()
 	return tests
 }
@@ -102,31 +102,25 @@ func (a *Assignment) isTest(c *column) bool {
 	return slices.ContainsFunc(a.tests, func(t TestColumn) bool { return a.columns[t.Index] == c })
 }
 
-// namesATest reports whether a heading may be that of an analyte, such as "Platelet count (G/L)" or "K result".
-func (a *Assignment) namesATest(c *column) bool {
-	const ofAnalytes = ofResult | word.Value | word.Name | word.Numeral | word.NamePart | word.Other
-	isOther := slices.Contains([]Role{Patient, ResultID, SampleID, Time, Clock, Status}, a.roleOf(c))
-	hasOwnWord := len(c.words.Unknown) > 0 || c.words.Concepts == word.Name // WHONET's VAN_NM
-	words := c.words.Concepts
-
-	// "Prothrombin time" and "Low density lipoprotein" are tests, while "K low" belongs to the column "K".
-	isOfAnother := func(other *column) bool { return other != c && slices.Equal(other.words.Unknown, c.words.Unknown) }
-	if words.HasAny(word.Time|word.Low|word.High) && c.holdsNumbers() && !slices.ContainsFunc(a.columns, isOfAnother) {
-		words &^= word.Time | word.Low | word.High
-	}
-	return !isOther && !c.isTyped() && hasOwnWord && ofAnalytes.HasAll(words)
-}
-
-// isLong reports whether the file's test and value account for its numbers.
-func (a *Assignment) isLong(numeric []*column) bool {
+// isLong reports whether the file's test and value account for the columns that could be tests.
+func (a *Assignment) isLong(tests []*column) bool {
 	test, value := a.holders[Test], a.holders[Value]
-	if a.declared[Test] || a.declared[Value] || value != nil && a.basis[Value] == byWords {
+	if test != nil && a.declared[Test] || value != nil && a.declared[Value] {
 		return true
 	}
-	if test == nil || value == nil || test.explains(value) < 0.5 {
+	unused := slices.DeleteFunc(slices.Clone(tests), func(c *column) bool { return a.roleOf(c) != NoRole })
+	switch {
+	case value == nil:
+		return false
+	case a.basis[Value] == byWords: // beside many tests and no column of tests, "result" is the outcome of a study
+		return test != nil || len(unused) < 4 || value.holdsFractions()
+	case test == nil:
+		return false
+	case !value.holdsNumbers():
+		return len(unused) <= 1
+	case test.explains(value) < 0.5:
 		return false
 	}
-	unused := slices.DeleteFunc(slices.Clone(numeric), func(c *column) bool { return a.roleOf(c) != NoRole })
 	return a.holders[Unit] != nil || len(unused) <= 2 || test.explains(value) > 0.8
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -48,6 +49,7 @@ type Body struct {
 	identity           []byte // see spreadsheet.Sheet.Identity
 	otherSheets        string // a warning about those that were not read
 	respelled          bool   // the numbers of all parts were given the decimal point
+	isBundle           bool   // the lines are the Observations of FHIR Bundles
 	closers            []func()
 }
 
@@ -79,7 +81,31 @@ func (b *Body) extract(ctx context.Context, cfg *Config) error {
 			return err
 		}
 	}
-	return nil
+	if cfg.listing != nil || !b.IsBundle() || cfg.readsMembersOfBundles() {
+		return nil
+	}
+	b.isBundle = true
+	bundle := source.NewBundle(b.Reader)
+	bundle.AtEnd = func(others int, hasNextPage bool) {
+		if others > 0 {
+			b.Notes = append(b.Notes, fmt.Sprintf("left out %s of the FHIR Bundle, as only Observations are read",
+				plural.Count(others, "other resource")))
+		}
+		if hasNextPage {
+			b.warn("the FHIR Bundle links to a next page; send all pages in one file, one after the other")
+		}
+	}
+	return b.descend(bundle, func() {})
+}
+
+// readsMembersOfBundles reports whether the table or its mapping takes each Bundle as one row.
+func (c *Config) readsMembersOfBundles() bool {
+	for from := range c.Rename {
+		if strings.HasPrefix(strings.TrimPrefix(from, "$."), "entry") {
+			return true
+		}
+	}
+	return c.Table != nil && c.Table.Column("entry") >= 0
 }
 
 func (b *Body) unzip(ctx context.Context, cfg *Config) error {
@@ -132,7 +158,7 @@ func (b *Body) openMembers(ctx context.Context, a *archive, cfg *Config) error {
 		if err == nil {
 			err = part.extract(ctx, &same)
 		}
-		b.Sheet = cmp.Or(b.Sheet, part.Sheet)
+		b.Sheet, b.isBundle = cmp.Or(b.Sheet, part.Sheet), b.isBundle || part.isBundle
 		return part, err
 	})
 }
@@ -194,6 +220,9 @@ func (b *Body) PickFormat(o *dialect.Options) (source.Format, error) {
 		o.Backslashes = ""
 	case format == source.Zip || b.Container.Columns != nil:
 		o.Format = ""
+	}
+	if b.isBundle {
+		o.Format, o.Preset = string(source.JSONLines), dialect.PresetFHIR
 	}
 	if b.respelled {
 		o.Decimal = "."

@@ -21,7 +21,8 @@ var (
 	wordStart   = regexp.MustCompile(`(\p{Ll})(\p{Lu})|(\p{Lu})(\p{Lu}\p{Ll}{2})`) // patientId, MRNNumber
 	wordPattern = regexp.MustCompile(`\pL+|\d+|%`)
 	bracketed   = regexp.MustCompile(`[(\[][^)\]]*[)\]]?`)
-	plainLetter = strings.NewReplacer("ß", "ss", "ł", "l", "ø", "o", "æ", "ae", "º", "o", "°", "o ", "#", " no ")
+	plainLetter = strings.NewReplacer("ß", "ss", "ł", "l", "ø", "o", "æ", "ae", "º", "o", "°", "o ", "#", " no ",
+		"ς", "σ")
 )
 
 // Fold returns a text in lower case and without accents.
@@ -98,8 +99,9 @@ func splitCompound(word string) (_ Concepts, known bool) {
 // conceptsAtEnds finds long known words at the ends of an unknown one, as in "privatadresse".
 func conceptsAtEnds(word string) (found Concepts) {
 	const minLetters = 6
-	for n := minLetters; n < len(word); n++ {
-		found |= vocabulary()[word[:n]] | vocabulary()[word[len(word)-n:]]
+	letters := []rune(word)
+	for n := minLetters; n < len(letters); n++ {
+		found |= vocabulary()[string(letters[:n])] | vocabulary()[string(letters[len(letters)-n:])]
 	}
 	for _, ending := range []string{"name", "wert", "datum", "zeit", "phone"} {
 		if strings.HasSuffix(word, ending) {

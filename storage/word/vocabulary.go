@@ -72,7 +72,7 @@ func (c Concepts) HasAny(other Concepts) bool { return c&other != 0 }
 //nolint:misspell // other languages
 var wordsByConcept = map[Concepts]string{
 	Nothing: "of the as is de del della di do da du des der la le l d van s lab labor laboratory lis local loc " +
-		"performed mess measured meet utc obx ord",
+		"clinical performed mess measured meet utc obx ord",
 	Patient: "patient patienten patients pat pt subject subj person participant proband paciente paziente utente " +
 		"pacjent pacjenta pasient potilas client member",
 	Patient | ID: "mrn pid seqn ipp nip nhc nhs usubjid pseudonym medicalrecord empi mpi",
@@ -87,7 +87,8 @@ var wordsByConcept = map[Concepts]string{
 		"lborres lbstresn nval aval",
 	Test: "test tests analyte analyt analito analita analyse analys analysis analisis analisi analise parameter " +
 		"parametre parametro parametr param assay exam examen exame esame untersuchung prueba determinacion " +
-		"bepaling onderzoek badanie badania tutkimus component item verfahren investigation lbtest",
+		"bepaling onderzoek badanie badania tutkimus component item verfahren investigation lbtest antibiotic " +
+		"antibiotics antibiotikum antibiotique antibiotico antimicrobial",
 	Test | Code: "loinc lbtestcd paramcd",
 	Unit: "unit units uom ucum einheit masseinheit unite unites unidad unidades unidade unita udm eenheid " +
 		"jednostka enhet enhed yksikko lborresu lbstresu avalu",
@@ -128,7 +129,7 @@ var wordsByConcept = map[Concepts]string{
 	Sex:     "sex gender geschlecht sexe sexo sesso geslacht plec",
 	Age:     "age alter edad eta idade leeftijd wiek",
 	Site:    "hospital site facility clinic klinik krankenhaus haus hopital ospedale ziekenhuis organization",
-	Ward:    "ward station department dept abteilung service servicio reparto afdeling",
+	Ward:    "ward bed room station department dept abteilung service servicio reparto afdeling",
 	Person: "provider physician doctor clinician practitioner nurse arzt medecin medico arts mother father parent " +
 		"guardian spouse kin nok guarantor insured subscriber contact",
 	PersonName: "surname forename fname lname mname pname initials vorname nachname familienname zuname " +
@@ -152,12 +153,48 @@ var wordsByConcept = map[Concepts]string{
 		"price cost marital smoking fasting pregnancy care nursing system instrument device panel group",
 }
 
+// otherScripts has words in Russian, Ukrainian, Greek, Chinese, Japanese, Korean, Arabic and Hebrew, as they are written.
+var otherScripts = map[Concepts]string{
+	Nothing:      "检验 項目 项目 измерения μέτρησης",
+	Patient:      "пациент пациента пацієнт пацієнта ασθενής ασθενούς ασθενή 患者 病人 환자 المريض مريض מטופל",
+	Patient | ID: "病历号 病案号 カルテ番号 등록번호",
+	ID:           "номер ид идентификатор αριθμός 编号 号 番号 번호 رقم מספר",
+	Code:         "код κωδικός 代码 编码 コード 코드 رمز קוד",
+	Result:       "результат результата αποτέλεσμα 结果 結果 결과 النتيجة نتيجة תוצאה",
+	Value:        "значение τιμή 值 値 값 القيمة ערך",
+	Test: "тест теста анализ анализа аналіз показатель показателя показник исследование исследования антибиотик " +
+		"εξέταση εξέτασης 检验项目 检查项目 检测项目 検査 抗生素 抗菌薬 검사 항목 الفحص التحليل בדיקה",
+	Unit:            "единица единицы ед изм одиниця одиниці μονάδα μονάδες 单位 単位 단위 الوحدة יחידות",
+	Low:             "нижняя нижня мин κατώτερο 下限 하한 الأدنى",
+	High:            "верхняя верхня макс ανώτερο 上限 상한 الأعلى",
+	Reference:       "норма нормы граница межа референс όριο αναφοράς 参考 范围 基準 範囲 참고치 الحد",
+	Time:            "дата время час ημερομηνία ώρα 日期 时间 日時 日 日付 일시 일자 تاريخ وقت תאריך",
+	Sampling:        "взятия забора забору λήψης δειγματοληψίας 采样 采集 採取 採血 채취 채혈 السحب",
+	Report:          "выдачи 报告 報告 보고",
+	Birth:           "рождения народження γέννησης 出生 生年月日 생년월일 الميلاد",
+	Sample:          "образец образца пробы δείγμα δείγματος 标本 样本 検体 검체 العينة דגימה",
+	Specimen | Kind: "материал биоматериал матеріал υλικό 材料",
+	Kind:            "тип вид είδος τύπος 类型 种类 種別 종류 نوع",
+	Organism:        "микроорганизм возбудитель μικροοργανισμός 细菌 菌名 균명",
+	Name:            "название наименование назва 名称 名 명 اسم",
+	PersonName:      "фио фамилия имя отчество прізвище піб επώνυμο ονοματεπώνυμο 姓名 氏名 성명",
+	Sex:             "пол стать φύλο 性别 性別 성별 الجنس",
+	Age:             "возраст вік ηλικία 年龄 年齢 나이 العمر",
+	Ward:            "отделение відділення κλινική 科室 病棟 診療科 병동 القسم",
+	Person:          "врач лікар ιατρός 医生 医師 의사 الطبيب",
+	Comment:         "комментарий примечание σχόλια 备注 備考 비고 ملاحظات",
+	Address:         "адрес διεύθυνση 地址 住所 주소 العنوان",
+	Contact:         "телефон τηλέφωνο 电话 電話 전화 الهاتف",
+}
+
 // vocabulary returns the concepts of each known word.
 var vocabulary = sync.OnceValue(func() map[string]Concepts {
 	all := map[string]Concepts{}
-	for meant, words := range wordsByConcept {
-		for word := range strings.FieldsSeq(words) {
-			all[word] |= meant
+	for _, lists := range []map[Concepts]string{wordsByConcept, otherScripts} {
+		for meant, words := range lists {
+			for word := range strings.FieldsSeq(words) {
+				all[Fold(word)] |= meant
+			}
 		}
 	}
 	return all

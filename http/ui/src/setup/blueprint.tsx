@@ -32,6 +32,8 @@ interface Planned {
   examples?: string[];
   /** Why it is left out. */
   identifies?: string;
+  /** In a file with a column for each test, why it is none. */
+  no_test?: string;
 }
 
 /** All that is decided about a new table. It refers to columns by their headings. */
@@ -40,6 +42,9 @@ export interface Blueprint {
   patient?: string;
   key?: string[];
   measure?: Partial<Measure>;
+  /** It belongs to the identity of the tests. */
+  specimen?: string;
+  names_blood?: boolean;
   partition_by_month?: string;
   reference?: boolean;
   shared_patient_numbers?: boolean;
@@ -53,7 +58,7 @@ export interface Blueprint {
 }
 
 interface Question {
-  role: "patient" | "layout" | RoleName;
+  role: "patient" | "specimen" | "layout" | "tests" | RoleName;
   text: string;
   choices: string[];
 }
@@ -65,8 +70,8 @@ interface Props {
   draftOf: string;
   name: string;
   proposed: Blueprint;
-  /** Proposes again, for another column of patients or another layout. */
-  proposeFor(patient?: string, layout?: string): Promise<Blueprint>;
+  /** Proposes again, for another column of patients another layout or further tests, with | between them. */
+  proposeFor(patient?: string, layout?: string, tests?: string): Promise<Blueprint>;
   /** Applies a plan to the first rows of the file. */
   read(plan: Blueprint): Promise<Reading>;
   create(name: string, plan: Blueprint): Promise<void>;
@@ -106,12 +111,16 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, creat
   const questions = plan.reference
     ? []
     : (plan.questions ?? []).filter((q) => q.role !== "patient" || !plan.unprotected);
-  const layoutQuestion = questions.find(({ role }) => role === "layout");
+  // The first proposal keeps these two questions, so that their answers can be changed.
+  const layoutQuestion = plan.reference ? undefined : proposed.questions?.find(({ role }) => role === "layout");
   const [layout, setLayout] = useState("");
+  const [tests, setTests] = useState<string[]>();
+  const others = plan.columns.filter((c) => c.no_test || tests?.includes(c.heading)).map(({ heading }) => heading);
+  const testsQuestion = questions.find(({ role }) => role === "tests");
   const relaid = useLoad(
     async (abort) => {
-      if (!layout) return;
-      const next = await proposeFor(plan.patient, layout);
+      if (!layout && !tests) return;
+      const next = await proposeFor(plan.patient, layout || undefined, tests?.join("|"));
       abort.throwIfAborted();
       const columns = next.columns.map((column): Planned => ({ ...column, examples: undefined }));
       const measure = { time_zone: plan.measure?.time_zone, ...next.measure };
@@ -120,14 +129,16 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, creat
         measure,
         key: next.key,
         withdrawn: next.withdrawn,
-        questions: next.questions,
+        specimen: next.specimen,
+        names_blood: next.names_blood,
+        questions: next.questions?.filter(({ role }) => role !== "tests" || !tests),
         keep_words: next.keep_words,
       });
     },
-    [layout],
+    [layout, tests],
   );
-  const joins = plan.columns.map(({ name, part_of }) => [!name, part_of]);
-  const reading = useLoad(() => read(plan), [plan.patient, { ...plan.measure, time_zone: "" }, joins]);
+  const joins = plan.columns.map(({ name, part_of, test }) => [!name, part_of, test?.unit]);
+  const reading = useLoad(() => read(plan), [plan.patient, { ...plan.measure, time_zone: "" }, plan.specimen, joins]);
 
   async function submit() {
     if (questions.length > 0) throw new Error(setupText.answerFirst);
@@ -172,9 +183,23 @@ export function BlueprintForm({ draftOf, name, proposed, proposeFor, read, creat
           />
         </Notice>
       )}
+      {!plan.reference && others.length > 0 && (
+        <Notice tone={testsQuestion ? "warn" : "info"}>
+          <p>{testsQuestion ? setupText.askTests(testsQuestion.choices) : setupText.noTests}</p>
+          {others.map((heading) => (
+            <Checkbox
+              key={heading}
+              label={setupText.isTest(heading)}
+              on={tests?.includes(heading)}
+              onChange={(on) => setTests([...(tests ?? []).filter((h) => h !== heading), ...(on ? [heading] : [])])}
+            />
+          ))}
+          {testsQuestion && <Checkbox label={setupText.noneOfThem} on={false} onChange={() => setTests([])} />}
+        </Notice>
+      )}
       {relaid.error ? <Failure error={relaid.error} /> : null}
       {questions
-        .filter(({ role }) => role !== "layout")
+        .filter(({ role }) => role !== "layout" && role !== "tests")
         .map((q) => (
           <Notice key={q.role} tone="warn">
             <Select
@@ -247,7 +272,7 @@ function withRole(plan: Blueprint, role: Question["role"], heading: string): Par
     return c.heading === heading ? { ...c, type, name, odd_cells, part_of: undefined, read_as: undefined } : c;
   });
   const questions = plan.questions?.filter((q) => q.role !== role);
-  if (role === "patient") return { columns, questions, patient: heading };
+  if (role === "patient" || role === "specimen") return { columns, questions, [role]: heading };
 
   // A column has one role, so the name of a test that becomes the test is no longer its name.
   const others = Object.entries(plan.measure ?? {}).filter(([key, other]) => key === "time_zone" || other !== heading);
@@ -278,6 +303,14 @@ function Roles({ plan, change }: Editing) {
               onChange={(heading) => change(withRole(plan, role, heading))}
             />
           ))}
+        {!plan.reference && plan.measure?.test && (
+          <Select
+            label={setupText.specimen}
+            value={plan.specimen ?? ""}
+            choices={choices}
+            onChange={(heading) => change(withRole(plan, "specimen", heading))}
+          />
+        )}
       </div>
       {!plan.reference && <KeyFields columns={headings} value={plan.key ?? []} onChange={(key) => change({ key })} />}
       {!plan.reference && !!plan.key?.length && <Withdrawal plan={plan} change={change} />}
@@ -325,7 +358,7 @@ function Safeguards({ plan, change }: Editing) {
 
 function remarkOn(c: Planned) {
   if (c.part_of) return setupText.partOf(c.part_of);
-  if (c.name) return undefined;
+  if (c.name) return c.no_test && setupText.whyNoTest(c.no_test);
   if (c.read_as === "test") return setupText.resultsOf(c.test?.code ?? c.heading, c.test?.unit);
   return c.read_as ? setupText.readAs[c.read_as] : c.identifies && setupText.whyLeftOut(c.identifies);
 }
@@ -366,12 +399,12 @@ function Types({ plan: { columns }, change }: Editing) {
         [
           tableText.unit,
           (c, i) =>
-            isNumeric(c.type) && (
+            (c.test || isNumeric(c.type)) && (
               <Input
                 hideLabel
                 label={`${tableText.unit}: ${c.heading}`}
-                value={c.unit}
-                onInput={(unit) => set(i, { unit })}
+                value={(c.test ?? c).unit}
+                onInput={(unit) => set(i, c.test ? { test: { ...c.test, unit } } : { unit })}
               />
             ),
         ],

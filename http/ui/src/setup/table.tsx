@@ -57,8 +57,8 @@ const tableNameOf = (file: string) =>
 
 function Proposal({ id, prefix, name }: { id: string; prefix: string; name: string }) {
   const options = readingOptions();
-  const propose = (patient_column?: string, layout?: string) =>
-    read<Blueprint>(v1`/uploads/${id}/blueprint`, { ...options, patient_column, layout });
+  const propose = (patient_column?: string, layout?: string, tests_column?: string) =>
+    read<Blueprint>(v1`/uploads/${id}/blueprint`, { ...options, patient_column, layout, tests_column });
   const proposal = useLoad(async () => {
     const [plan] = await Promise.all([propose(), readPlatform()]);
     // The first table of results decides the platform's zone.

@@ -17,6 +17,12 @@ export const setupText = {
   resultsOf: (test: string, unit?: string) => `Results of the test ${test}${unit ? ` in ${unit}` : ""}`,
   readAs: { range: "Fills both reference limits", beside_test: "Belongs to a test" },
   layouts: { long: "Long: a row for each result", wide: "Wide: the file's own columns" },
+  specimen: "Specimen that divides tests",
+  noTests: "These columns are no tests, so each result of a line repeats their cells.",
+  askTests: (headings: string[]) =>
+    `Which columns hold the results of a test? Assay cannot tell for ${headings.join(", ")}.`,
+  isTest: (heading: string) => `${heading} is a test`,
+  whyNoTest: (reason: string) => `No test: ${reason}`,
   noneOfThem: "None of them",
   answerFirst: "Answer the questions above first.",
   understood: "What Assay has understood",

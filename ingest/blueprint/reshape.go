@@ -59,9 +59,6 @@ func (p *proposer) proposeTests(tests []meaning.TestColumn) {
 		c := p.use(t.Index, AsTest)
 		c.Test = &profile.Test{Columns: map[string]string{}}
 		c.Test.Code, c.Test.Unit = meaning.CutUnit(c.Spelled)
-		if c.Guess = t.Guess; t.Guess {
-			c.Examples = p.fields[t.Index].Examples()
-		}
 		for role, at := range t.Beside {
 			c.Test.Columns[p.use(at, BesideTest).Spelled] = columnOf[role]
 		}

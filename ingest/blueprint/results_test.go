@@ -77,8 +77,8 @@ func TestStandInsAndBlanks(t *testing.T) {
 	}
 }
 
-// cultures returns the susceptibilities of 15 isolates under a header of five headings.
-func cultures(header string, results ...string) string {
+// susceptibilities returns those of 15 isolates under a header of five headings.
+func susceptibilities(header string, results ...string) string {
 	for i := range 60 {
 		header += fmt.Sprintf("\nM%d,2025-01-%02d 09:10,%s,%s,%s", 700+i/4%9, 1+i/2/2*2,
 			[]string{"Proteus mirabilis", "Enterobacter cloacae"}[i/4%2], []string{"MEM", "TZP", "AMK", "SXT"}[i%4],
@@ -93,7 +93,7 @@ func TestResultsThatAreWordsGetAMeasure(t *testing.T) {
 		"patient,taken,isolate,agent,sir":                  {"Susceptible", "Resistant"},
 		"patient,taken,organism,test,value":                {"wild type", "mutant"},
 	} {
-		file, headings := cultures(header, results...), strings.Split(header, ",")
+		file, headings := susceptibilities(header, results...), strings.Split(header, ",")
 		b := propose(t, file)
 		if b.Measure.Test != headings[3] || b.Measure.Value != headings[4] || len(b.Questions) > 0 {
 			t.Fatalf("%s gets %+v and %+v", header, b.Measure, b.Questions)
@@ -106,7 +106,7 @@ func TestResultsThatAreWordsGetAMeasure(t *testing.T) {
 
 func TestAPatientAndADateGetAMeasureOrAQuestion(t *testing.T) {
 	for _, file := range []string{
-		cultures("patient,taken,a,b,c", "wild type", "mutant"),
+		susceptibilities("patient,taken,a,b,c", "wild type", "mutant"),
 		month(1, "^result_id.*", "Nr;MRN;Event Date;Clinical Event;Clinical Event Result", `;mmol.*`, ""),
 		"patient_id,collected,ferritin\nM1,2025-01-09 06:30,81\n",
 	} {

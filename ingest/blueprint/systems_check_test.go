@@ -15,7 +15,6 @@ import (
 	"github.com/assaydb/assay/ingest/blueprint"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/ingesttest"
-	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/tables"
@@ -80,7 +79,7 @@ func checkSystems(t *testing.T, systems []system) {
 
 // follow accepts the proposal to the letter, and answers its questions truthfully.
 func (e systemFile) follow(t *testing.T) (o outcome) {
-	file := e.file()
+	file := e.file(0)
 	opts := ingest.Options{Options: dialect.Options{DetectPreset: true}}
 	sniffed := ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(file), opts))
 	b := blueprint.Propose(sniffed, nil, "")
@@ -102,19 +101,22 @@ func (e systemFile) follow(t *testing.T) (o outcome) {
 		return exportColumn{heading: heading}
 	}
 
-	chosen := map[meaning.Role]string{}
-	for {
-		i := slices.IndexFunc(b.Questions, func(q blueprint.Question) bool { return !slices.Contains(o.asked, q.Role) })
-		if i < 0 {
-			break
+	choices := blueprint.Choices{Roles: map[string]string{}}
+	for len(b.Questions) > 0 {
+		q := b.Questions[0]
+		o.asked = append(o.asked, q.Role)
+		switch at := e.answer(q.Role, fieldOf(b.Measure.Value)); {
+		case q.Role == "layout":
+			choices.Layout = blueprint.LongLayout
+		case q.Role == "tests":
+			isOther := func(heading string) bool { return !strings.HasPrefix(fieldOf(heading).role, "only:") }
+			choices.Roles[q.Role] = strings.Join(slices.DeleteFunc(q.Choices, isOther), "|")
+		case at >= 0:
+			choices.Roles[q.Role] = headings[at]
+		default: // the layout has no such column
+			choices.Roles[q.Role] = ""
 		}
-		role := b.Questions[i].Role
-		o.asked = append(o.asked, role)
-		chosen[blueprint.Roles()[role]] = "" // the layout has no such column
-		if at := e.answer(role, fieldOf(b.Measure.Value)); at >= 0 {
-			chosen[blueprint.Roles()[role]] = headings[at]
-		}
-		b = blueprint.Propose(sniffed, chosen, "")
+		b = ingesttest.Must(choices.Propose(sniffed))
 	}
 
 	o.roles = describeRoles(b, fieldOf)
@@ -135,10 +137,10 @@ func (e systemFile) follow(t *testing.T) (o outcome) {
 		o.refusal = err
 		return o
 	}
-	o.faults = e.compare(rows, e.results, patient)
+	o.faults = e.compare(rows, e.results(0), patient)
 	if len(o.faults) > 0 && e.position("si_value") >= 0 {
 		var converted []knownResult
-		for _, r := range e.results {
+		for _, r := range e.results(0) {
 			converted = append(converted, r.inSI())
 		}
 		if faults := e.compare(rows, converted, patient); len(faults) < len(o.faults) {
@@ -272,7 +274,7 @@ func canonicalTime(stored string) string {
 // expected returns the row that a result should become. A table may store the day alone, and a unit's number as its
 // unit; sample shows whether it does.
 func (e systemFile) expected(r knownResult, patient exportColumn, sample []storedResult) storedResult {
-	want := storedResult{patient: e.cell(patient, r), test: r.code, value: canonical(r.value())}
+	want := storedResult{patient: e.cell(patient, r), test: r.code + " in " + r.specimen(), value: canonical(r.value())}
 	if e.position("time") >= 0 {
 		want.time = r.taken.Format(time.DateOnly)
 		if len(sample[0].time) > len(time.DateOnly) {
@@ -281,7 +283,8 @@ func (e systemFile) expected(r knownResult, patient exportColumn, sample []store
 	}
 
 	hasUnits := slices.ContainsFunc(sample, func(row storedResult) bool { return row.unit != "" })
-	if e.position("unit") >= 0 {
+	only := e.position("only:" + r.code)
+	if e.position("unit") >= 0 || only >= 0 && strings.Contains(e.fields[only].heading, r.unit+")") {
 		want.unit = r.unit
 	} else if at := e.position("unit_id"); at >= 0 && hasUnits {
 		want.unit = e.cell(e.fields[at], r)
@@ -342,32 +345,23 @@ func missingCells(rows, wanted []storedResult, cell func(storedResult) string) (
 
 // compareRows accepts any spelling of the tests that divides the results as the true tests do.
 func compareRows(rows, wanted []storedResult) []string {
-	trueTests := map[storedResult]string{}
-	unmatched := map[storedResult]int{} // without times, a patient can have the same result twice
-	for _, want := range wanted {
-		test := want.test
-		want.test = ""
-		trueTests[want] = test
-		unmatched[want]++
-	}
-
-	storedAs, meant := map[string]string{}, map[string]string{}
-	for _, row := range rows {
-		stored := row.test
-		row.test = ""
-		test := trueTests[row]
-		unmatched[row]--
-		switch {
-		case unmatched[row] < 0:
-			return []string{fmt.Sprintf("%v is no known result", row)}
-		case stored == "":
-			return []string{"test " + test + " is NULL"}
-		case storedAs[test] != "" && storedAs[test] != stored:
-			return []string{fmt.Sprintf("test %s is both %q and %q", test, storedAs[test], stored)}
-		case meant[stored] != "" && meant[stored] != test:
-			return []string{fmt.Sprintf("test %q is both %s and %s", stored, meant[stored], test)}
+	byTest := func(all []storedResult) map[string]string { // the tests by their sorted results
+		groups, tests := map[string][]string{}, map[string]string{}
+		for _, r := range all {
+			test := r.test
+			r.test = ""
+			groups[test] = append(groups[test], fmt.Sprint(r))
 		}
-		storedAs[test], meant[stored] = stored, test
+		for test, results := range groups {
+			tests[fmt.Sprint(slices.Sorted(slices.Values(results)))] = test
+		}
+		return tests
+	}
+	stored := byTest(rows)
+	for results, test := range byTest(wanted) {
+		if stored[results] == "" {
+			return []string{fmt.Sprintf("none of the tests %q has just the results of %s", slices.Sorted(maps.Values(stored)), test)}
+		}
 	}
 	return nil
 }

@@ -1,8 +1,10 @@
 package blueprint_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,7 +23,40 @@ type analyte struct {
 
 func (a analyte) isQualitative() bool { return a.most == 0 }
 
-func analytes() []analyte {
+// specimen is that of the analyte's panel.
+func (a analyte) specimen() string {
+	return cmp.Or(map[string]string{"Blood count": "Whole blood", "Urinalysis": "Urine", "Culture": "Urine"}[a.panel], "Serum")
+}
+
+// menu says which tests a laboratory reports.
+type menu uint8
+
+const (
+	chemistry  menu = iota
+	withUrine       // two tests in urine have the codes and names of those in serum
+	withStrips      // with the tests whose headings are also words, and results that are words
+	cultures
+)
+
+func (m menu) analytes() []analyte {
+	switch m {
+	case withUrine:
+		return append(chemistry.analytes(),
+			analyte{"K", "Potassium", "2828-2", "Urinalysis", "mmol/L", "25", "125", 18, 110, 1, 0, "", 0},
+			analyte{"CREAT", "Creatinine", "2161-8", "Urinalysis", "mg/dL", "20", "320", 30, 260, 1, 0, "", 0})
+	case withStrips:
+		return append(chemistry.analytes(),
+			analyte{"PT", "Prothrombin time", "5902-2", "Blood count", "s", "11", "13.5", 10, 19, 1, 0, "", 0},
+			analyte{"NEUT#", "Neutrophils", "751-8", "Blood count", "10*9/L", "2", "7", 1, 9, 2, 0, "", 0},
+			analyte{code: "KET", name: "Ketones", panel: "Urinalysis"})
+	case cultures:
+		return []analyte{
+			{code: "AMP", name: "Ampicillin", panel: "Culture"},
+			{code: "CIP", name: "Ciprofloxacin", panel: "Culture"},
+			{code: "NIT", name: "Nitrofurantoin", panel: "Culture"},
+			{code: "MEM", name: "Meropenem", panel: "Culture"},
+		}
+	}
 	return []analyte{
 		{"NA", "Sodium", "2951-2", "Metabolic panel", "mmol/L", "135", "145", 130, 149, 0, 0, "", 0},
 		{"K", "Potassium", "2823-3", "Metabolic panel", "mmol/L", "3.5", "5.1", 3.1, 5.6, 1, 0, "", 0},
@@ -40,36 +75,40 @@ type knownResult struct {
 	serial, patient, visit, test int
 	isFirstVisit                 bool
 	taken, reported              time.Time
-	sign, number, word           string
+	sign, number, word, organism string
 }
 
-// knownResults returns about 200 results of 25 patients in March 2025. The values of one visit all differ, so that
-// patient, time and value identify a stored row without its test.
-func knownResults() []knownResult {
-	random := rand.New(rand.NewPCG(105, 1))
+// knownResults returns about 200 results of 25 patients, in a month that is counted from March 2025.
+func knownResults(m menu, month int) []knownResult {
+	random := rand.New(rand.NewPCG(105, uint64(1+month)))
 	var results []knownResult
-	visit := 0
+	visit := 100 * month
 	for patient := range 25 {
 		for nth := range 1 + patient%3 {
 			day := 2 + 8*nth + random.IntN(8)
-			taken := time.Date(2025, time.March, day, 6+random.IntN(11), random.IntN(60), 0, 0, time.UTC)
+			taken := time.Date(2025, time.March+time.Month(month), day, 6+random.IntN(11), random.IntN(60), 0, 0, time.UTC)
 			isOrdered := map[string]bool{
 				"Metabolic panel": visit%5 < 3, "Blood count": visit%2 == 0, "Infection screen": visit%5 >= 3,
+				"Urinalysis": visit%3 == 0, "Culture": true,
 			}
-			isUsed := map[string]bool{}
-			for test, a := range analytes() {
-				if !isOrdered[a.panel] {
-					continue
-				}
-				r := knownResult{analyte: a, serial: len(results), patient: patient, visit: visit, test: test}
-				r.taken = taken
-				r.isFirstVisit = nth == 0
-				r.reported = taken.Add(time.Duration(40+random.IntN(900)) * time.Minute)
-				for r.draw(random); isUsed[r.value()]; {
+			organisms := []string{""}
+			if m == cultures { // from the second month on, some cultures grow two
+				organisms = []string{"Escherichia coli", "Klebsiella pneumoniae", "Proteus mirabilis", "Escherichia coli"}
+				organisms = organisms[visit%3:][:1+min(month, 1)*(visit%7/6)]
+			}
+			for _, organism := range organisms {
+				for test, a := range m.analytes() {
+					if !isOrdered[a.panel] {
+						continue
+					}
+					r := knownResult{
+						analyte: a, serial: 1000*month + len(results), patient: patient, visit: visit, test: test,
+						organism: organism, taken: taken, isFirstVisit: nth == 0,
+						reported: taken.Add(time.Duration(40+random.IntN(900)) * time.Minute),
+					}
 					r.draw(random)
+					results = append(results, r)
 				}
-				isUsed[r.value()] = true
-				results = append(results, r)
 			}
 			visit++
 		}
@@ -79,7 +118,13 @@ func knownResults() []knownResult {
 
 func (r *knownResult) draw(random *rand.Rand) {
 	if r.isQualitative() {
-		r.word = []string{"Negative", "Negative", "Positive"}[random.IntN(3)]
+		words, isSpecial := map[string][]string{
+			"Culture": {"S", "S", "S", "I", "R", "R"}, "Urinalysis": {"absent", "absent", "trace", "present"},
+		}[r.panel]
+		if !isSpecial {
+			words = []string{"Negative", "Negative", "Positive"}
+		}
+		r.word = words[random.IntN(len(words))]
 		return
 	}
 
@@ -146,13 +191,17 @@ func (r knownResult) field(placeholder, timeFormat string) string {
 		return t.Format(timeFormat)
 	}
 	ifNumeric := func(text string) string { return r.byKind([]string{text, text, ""}) }
-	admitted := time.Date(2025, time.March, 1+r.patient%2, 0, 7*r.patient, 0, 0, time.UTC)
+	admitted := time.Date(r.taken.Year(), r.taken.Month(), 1+r.patient%2, 0, 7*r.patient, 0, 0, time.UTC)
 
 	switch name {
 	case "serial":
 		return counted(r.serial)
 	case "patient":
 		return counted(r.patient * 7919 % 9973)
+	case "sample":
+		return counted(r.visit*3 + len(r.specimen())%3)
+	case "specimen": // the arguments stand for serum, blood and urine
+		return words[slices.Index([]string{"Serum", "Whole blood", "Urine"}, r.specimen())]
 	case "visit":
 		return counted(r.visit * 37)
 	case "order":
@@ -160,7 +209,7 @@ func (r knownResult) field(placeholder, timeFormat string) string {
 	case "test":
 		return counted(r.test * r.test * 13)
 	case "line": // within the panel
-		return strconv.Itoa([]int{1, 2, 3, 4, 1, 2, 1, 2}[r.test])
+		return strconv.Itoa([]int{1, 2, 3, 4, 1, 2, 1, 2}[r.test%8])
 	case "word_id": // for Negative and Positive
 		return map[string]string{"Negative": words[0], "Positive": words[len(words)-1]}[r.word]
 	case "panel_id":
@@ -190,7 +239,7 @@ func (r knownResult) field(placeholder, timeFormat string) string {
 	case "admitted":
 		return format(admitted)
 	case "exported":
-		return format(time.Date(2025, time.April, 2, 3, 0, 0, 0, time.UTC))
+		return format(time.Date(r.taken.Year(), r.taken.Month()+1, 2, 3, 0, 0, 0, time.UTC))
 	case "taken_offset":
 		return strconv.Itoa(int(r.taken.Sub(admitted).Minutes()))
 	case "reported_offset":
@@ -218,7 +267,7 @@ func (r knownResult) field(placeholder, timeFormat string) string {
 	text, ok := map[string]string{
 		"code": r.code, "name": r.name, "loinc": r.loinc, "panel": r.panel,
 		"unit": r.unit, "low": r.low, "high": r.high,
-		"value": r.value(), "number": r.number, "sign": r.sign, "word": r.word,
+		"value": r.value(), "number": r.number, "sign": r.sign, "word": r.word, "organism": r.organism,
 	}[name]
 	if !ok {
 		panic("BUG: unknown placeholder " + placeholder)

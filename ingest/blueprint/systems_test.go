@@ -132,3 +132,60 @@ func TestRealSystems(t *testing.T) {
 		},
 	})
 }
+
+// These layouts have a column for each test, results that are words, or one name for a test in two specimens.
+func TestOtherKindsOfExport(t *testing.T) {
+	checkSystems(t, []system{
+		{
+			// A cumulative report from a spreadsheet, with units and other things in brackets.
+			name: "spreadsheet", wide: true, menu: withStrips,
+			columns: `MRN=M{patient:40000}@patient Collected={taken}@time Age={age} Sex={sex}
+				Sodium~(mmol/L)={value}@only:NA Potassium~(serum)={value}@only:K Creatinine~(mg/dL)={value}@only:CREAT
+				Glucose~(fasting)={value}@only:GLUC Haemoglobin~(HGB)={value}@only:HGB CRP~(mg/L)={value}@only:CRP
+				PT~(s)={value}@only:PT Ketones={value}@only:KET HBsAg={value}@only:HBSAG`,
+		},
+		{
+			// The export of analyzers' middleware, with their abbreviations.
+			name: "middleware", wide: true, menu: withStrips, delimiter: ';', timeFormat: "02.01.2006 15:04",
+			columns: `Sample~No={visit:880000} Patient~ID={patient:510000}@patient Date={taken}@time Rack={staff:1}
+				NA={comma:value}@only:NA K={comma:value}@only:K HGB={comma:value}@only:HGB PLT={value}@only:PLAT
+				NEUT#={comma:value}@only:NEUT# PT={comma:value}@only:PT CRP={comma:value}@only:CRP KET={value}@only:KET`,
+		},
+		{
+			name: "russian report", wide: true, delimiter: ';', timeFormat: "02.01.2006 15:04",
+			columns: `Номер~карты={patient:3100000}@patient ФИО={person}@secret Дата~взятия={taken}@time Возраст={age}
+				Натрий={value}@only:NA Калий={comma:value}@only:K Креатинин={comma:value}@only:CREAT
+				Глюкоза={value}@only:GLUC Гемоглобин={comma:value}@only:HGB Тромбоциты={value}@only:PLAT`,
+		},
+		{
+			// WHONET's table of isolates, with interpretations in place of diameters.
+			name: "whonet", wide: true, menu: cultures, timeFormat: time.DateOnly,
+			columns: `PATIENT_ID=P{patient:20000}@patient SEX={sex} AGE={age} SPEC_NUM=U{visit:6000}
+				SPEC_DATE={taken}@time SPEC_TYPE=ur ORGANISM={organism} AMP_ND10={value}@only:AMP CIP_ND5={value}@only:CIP
+				NIT_ND300={value}@only:NIT MEM_NM={value}@only:MEM`,
+		},
+		{
+			// MIMIC-IV, hosp.microbiologyevents.
+			name: "mimic cultures", menu: cultures,
+			columns: `microevent_id={serial:900} subject_id={patient:10000000}@patient micro_specimen_id={visit:1300000}
+				charttime={taken}@time spec_type_desc=URINE storetime={reported} test_name=URINE~CULTURE
+				org_name={organism} ab_itemid={test:90004}@test ab_name={upper:name}@name interpretation={value}@value`,
+		},
+		{
+			name: "antibiogram", menu: cultures,
+			columns: `patient=P{patient:20000}@patient sample_id=U{visit:6000} collected={taken}@time organism={organism}
+				antibiotic={code}@test result={value}@value`,
+		},
+		{
+			name: "specimens in words", menu: withUrine,
+			columns: `Result~No=R{serial:50000} MRN={patient:700000}@patient Collected={taken}@time
+				Specimen~Type={specimen:Serum,Whole~blood,Urine}@specimen Test~Name={name}@test Result={value}@value
+				Units={unit}@unit Low={low}@ref_low High={high}@ref_high Flag={flag:,L,H}`,
+		},
+		{
+			name: "specimens in codes", menu: withUrine, delimiter: ';', timeFormat: "02.01.2006 15:04",
+			columns: `PatNr={patient:4400000}@patient Probennummer={sample:91000000} Abnahme={taken}@time
+				Mat={specimen:SE,EB,SU}@specimen Analyt={code}@test Wert={comma:value}@value Einheit={unit}@unit`,
+		},
+	})
+}

@@ -38,7 +38,7 @@ func fate(b *blueprint.Blueprint, heading string) string {
 }
 
 func TestAColumnIsATestUnlessShownOtherwise(t *testing.T) {
-	fractions, wholes := []string{"11.8", "12.5", "13.0", "14.1", "12.2"}, []string{"81", "97", "104", "66", "90", "75", "88"}
+	fractions, wholes := []string{"11.8", "12.5", "13.0", "14.1", "12.2"}, []string{"81", "97", "104", "66", "90", "75", "88", "71"}
 	for _, c := range []struct {
 		heading, want string
 		cells         []string
@@ -51,8 +51,8 @@ func TestAColumnIsATestUnlessShownOtherwise(t *testing.T) {
 		{"NRBC#", "test NRBC#|", wholes},
 		{"GEN_NM", "test GEN_NM|", wholes},
 		{"Fasting insulin", "test Fasting insulin|", wholes},
-		{"Leukocytes", "test Leukocytes|", []string{"11200", "14800", "10900", "21000", "12300"}},
-		{"Lipase", "test Lipase|", []string{"91 H", "84 H", "31", "77 H", "120 H", "66 H", "45"}},
+		{"Leukocytes", "test Leukocytes|", []string{"11200", "14800", "10900", "21000", "12300", "13100", "17700", "10100"}},
+		{"Lipase", "test Lipase|", []string{"91 H", "84 H", "31", "77 H", "120 H", "66 H", "45", "93 H"}},
 		{"Nitrite", "test Nitrite|", []string{"absent", "present", "absent"}},
 		{"Blood", "test Blood|", []string{"neg", "trace", "1+", "3+", "neg"}},
 		{"Белок", "test Белок|", []string{"отрицательно", "следы", "положительно"}},
@@ -105,7 +105,7 @@ func TestAnAnswerMakesAColumnATest(t *testing.T) {
 }
 
 func TestWholeNumbersBelowMergedCellsAreTests(t *testing.T) {
-	lines := strings.Split(panel("Haemoglobin", "131", "127", "144", "119", "150", "138", "122"), "\n")
+	lines := strings.Split(panel("Haemoglobin", "131", "127", "144", "119", "150", "138", "122", "141"), "\n")
 	for i := 13; i < len(lines)-1; i++ {
 		lines[i] = lines[i][len("M400"):]
 	}

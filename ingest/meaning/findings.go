@@ -14,6 +14,8 @@ var (
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab)?(detect|reacti|reakti|trace|spur|a[bu]sent|present|normal$|equivocal|` +
 		`indeterminate|nachweisbar|growth|suscept|sensi[bt]|interm[e]di|resist)|` +
 		`^(отриц|полож|не обнаруж|обнаруж|следы|чувств|устойч|резист|αρνητ|θετικ|[阴阳陰陽]性|敏感|耐药|中介|耐性|感性)`)
+	organismCell = regexp.MustCompile(`(?i)coli\b|aureus|cocc(us|i)|klebsiella|pseudomonas|bacter|proteus|candida|` +
+		`salmonella|ha?emophilus|\bspp?\b`)
 	// flagCell matches what says whether a result lies in its range.
 	flagCell = regexp.MustCompile(`(?i)^(hh?|ll?|n|a|[↑↓*!]+|high|low|normal|abnormal|critical.*)$`)
 )
@@ -63,15 +65,49 @@ func (a *Assignment) findTestOfWords() {
 			samples.Cells[row] += a.holders[role].Cells[row] + "\x00"
 		}
 	}
-	isClear := a.choose(Test, func(c *column) float64 {
+	variety := func(c *column) float64 {
 		further, groups := c.variants(samples)
-		if !a.mayBeTest(c) || 3*len(c.counts) > c.filled || 2*further < c.filled-groups || further < minRows {
+		if 3*len(c.counts) > c.filled || 2*further < c.filled-groups || further < minRows {
 			return 0
 		}
 		return float64(further) / float64(c.filled)
-	})
-	if isClear {
-		a.basis[Test] = byValues
+	}
+	rate := func(c *column) float64 {
+		if !a.mayBeTest(c) {
+			return 0
+		}
+		return variety(c)
+	}
+
+	// The heading "test" may name the culture, and not its antibiotics.
+	held := a.holders[Test]
+	if held != nil && !a.declared[Test] && variety(held) == 0 {
+		a.holders[Test] = nil
+	}
+	if a.holders[Test] != nil {
+		return
+	}
+	a.choose(Test, rate)
+	if a.holders[Test] == nil {
+		a.holders[Test] = held
+		return
 	}
 	a.dropRivals(Test, func(c *column) bool { return c.isTwinOf(a.holders[Test]) })
+	if len(a.rivals[Test]) == 0 {
+		a.basis[Test] = byValues
+	}
+}
+
+// findOrganism follows the names of organisms under any heading.
+func (a *Assignment) findOrganism() {
+	if value := a.holders[Value]; a.holders[Test] == nil && value != nil && value.holdsNumbers() {
+		return // the organisms may be the tests, as in a count of colonies
+	}
+	a.choose(Organism, func(c *column) float64 {
+		if share := c.share(organismCell); share > 0.5 && !c.words.HasAny(word.Comment) {
+			return share
+		}
+		return 0
+	})
+	a.basis[Organism] = byWords
 }

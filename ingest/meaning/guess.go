@@ -33,6 +33,7 @@ func (a *Assignment) guessByValues() {
 		a.holders[Range] = nil
 	}
 	a.findWordResults()
+	a.findOrganism()
 	a.judgeValue()
 	a.judgeTest()
 	a.findTestOfWords()

@@ -89,7 +89,8 @@ func (f testFit) fillsGapsOf(other testFit) bool {
 
 // mayBeTest leaves out the columns that also follow the test, but describe something else.
 func (a *Assignment) mayBeTest(c *column) bool {
-	const ofTests = ofResult | anyNumber | word.Code | word.Name | word.Label | word.Kind | word.Order | word.Original
+	const ofTests = ofResult | anyNumber | word.Code | word.Name | word.Label | word.Kind | word.Order | word.Original |
+		word.From // "ab" is German, and also short for an antibiotic
 	words := c.words.Concepts
 	if words.HasAll(word.Observation | word.Original) { // OMOP's measurement_source_value
 		words &^= word.Value

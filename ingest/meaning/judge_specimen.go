@@ -47,9 +47,12 @@ func (c *column) holdsSpecimens() bool {
 func (c *column) mayDivideTests() bool {
 	const maxSpecimens = 50
 	const ofSpecimens = word.Sample | word.Kind | word.Original | word.Name | word.Label | word.Code | word.Site |
-		word.ID | word.Test | word.Specimen
-	return ofSpecimens.HasAll(c.words.Concepts) && c.filled > 0 && len(c.counts) <= maxSpecimens && c.holdsCodes() &&
-		!c.mostly(unitCell) && !c.holdsRanges()
+		word.ID | word.Test | word.Specimen | word.Sampling
+	if c.filled == 0 || len(c.counts) > maxSpecimens || c.words.HasAny(word.Order|word.Other|word.Comment) { // a panel
+		return false
+	}
+	return c.holdsSpecimens() ||
+		ofSpecimens.HasAll(c.words.Concepts) && c.holdsCodes() && !c.mostly(unitCell) && !c.holdsRanges()
 }
 
 // division says how the values of a column divide the results of each test.

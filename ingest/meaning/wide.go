@@ -11,7 +11,6 @@ import (
 type TestColumn struct {
 	Index  int
 	Beside map[Role]int // its Unit, Low and High
-	Guess  bool         // it has neither a unit nor fractions, and as few values as the number of a floor
 }
 
 // Wideness says how much speaks for a file having a column for each test.
@@ -64,7 +63,6 @@ func (a *Assignment) mayHaveTest(value *column) bool {
 // TestColumns returns the columns that each hold one test's results. It takes from them the roles that were guessed
 // for a result.
 func (a *Assignment) TestColumns() []TestColumn {
-	const fewValues = 5
 	for _, role := range []Role{Test, TestName, Value, Sign, Unit, Low, High, Range} {
 		a.holders[role] = nil
 	}
@@ -79,9 +77,7 @@ func (a *Assignment) TestColumns() []TestColumn {
 		if !isChosen && a.whyNoTest(c) != "" {
 			continue
 		}
-		isEvident := isChosen || c.isBlank() || c.holdsFractions() || c.hasUnitInHeading() || c.holdsFindings() ||
-			len(c.counts) > fewValues || 2*len(c.counts) > c.filled
-		tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}, Guess: !isEvident})
+		tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}})
 		if role := a.roleOf(c); role != NoRole && role != Patient {
 			a.holders[role] = nil
 		}

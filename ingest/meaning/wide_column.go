@@ -19,12 +19,11 @@ const Unsure = "it may be one, or say something about the patient"
 
 var (
 	fourDigitCell = regexp.MustCompile(`^\d{4}$`)
-	yesOrNoCell   = regexp.MustCompile(`^[01]([.,]0+)?$`)
 
 	// These match the letters of a heading.
 	measuredHeading = regexp.MustCompile(`weight|height|count|fasting|pregnancy`)
 	studyHeading    = regexp.MustCompile(`^(outcome|target|selector|dataset|cohort|arm|race|ethnicity|country|` +
-		`language|religion|occupation|priority|floor)$|diagnos|insur|death|died|surviv`)
+		`language|religion|occupation|priority|floor|rack|position|tube)$|diagnos|insur|death|died|surviv`)
 )
 
 // NoTest says why the column at an index of a wide file is no test. It must follow TestColumns, and is empty for a test
@@ -145,7 +144,7 @@ func (a *Assignment) whyNumbersAreNoTest(c *column) string {
 		return "its heading names something else"
 	case a.isOfPatient(c):
 		return "each patient has one whole number in it"
-	case c.mayBeIdentifiers(), len(c.counts) == 2 && c.share(yesOrNoCell) == 1:
+	case c.mayBeIdentifiers(), c.mayBeCategories():
 		return Unsure
 	}
 	return ""
@@ -182,6 +181,13 @@ func (a *Assignment) isOfPatient(c *column) bool {
 	}
 	// A count that is nearly always 0 stays the same by chance.
 	return further == 0 && rows-patients >= minRows/2 && 4*commonest <= 3*c.filled
+}
+
+// mayBeCategories reports whether a few whole numbers recur, as the grades of a test strip do, but also the codes of
+// outcomes and of staff.
+func (c *column) mayBeCategories() bool {
+	const maxValues, minRepeats = 7, 5
+	return len(c.counts) <= maxValues && minRepeats*len(c.counts) <= c.filled
 }
 
 // mayBeIdentifiers tells long numbers of one length from counts of cells, which are rounded or differ in length.

@@ -105,7 +105,7 @@ func (c *conversion) seal(ctx context.Context, r *Receipt) (*storage.Sealed, err
 	if err := files.File(receipt.FileName, receipt.File{Receipt: r, Tests: c.tests}.Encode); err != nil {
 		return nil, err
 	}
-	if err := receipt.MarkBreaches(files, r); err != nil {
+	if err := receipt.MarkFindings(files, r); err != nil {
 		return nil, err
 	}
 	failpoint.Hit("load/side-files")
@@ -131,11 +131,11 @@ func (c *conversion) propose(
 	}
 	cmd := c.command(r, sealed.Segments)
 	write.DescribeFiles(&cmd.Delivery, t, sealed)
-	if c.exchanged {
+	if c.exposed != 0 {
 		if err := c.refuseExchangedPartitions(); err != nil {
 			return nil, err
 		}
-		cmd.Segments = withoutBounds(cmd.Segments, c.measured.Test)
+		cmd.Segments = withoutBounds(cmd.Segments, c.exposed)
 	}
 	if err := ld.writer.Recheck(ctx, t, cmd); err != nil {
 		return nil, err
@@ -224,16 +224,16 @@ func (ld *load) acknowledge(ctx context.Context, d *catalog.Delivery, r *Receipt
 	return r, nil
 }
 
-// refuseExchangedPartitions stops a file whose tests may be patients, if its partitions would name them in the
+// refuseExchangedPartitions stops a file with patients in another column, if its partitions would name them in the
 // catalog's log. Even a held file's command goes there, and nothing rewrites the log.
 func (c *conversion) refuseExchangedPartitions() error {
 	t := c.target.Table
-	isByTest := func(key schema.Transform) bool { return key.Column == c.measured.Test }
-	if c.ld.req.Force || !slices.ContainsFunc(t.PartitionBy, isByTest) {
+	isExposed := func(key schema.Transform) bool { return key.Column == c.exposed }
+	if c.ld.req.Force || !slices.ContainsFunc(t.PartitionBy, isExposed) {
 		return nil
 	}
-	test := t.Columns[t.ColumnByID(c.measured.Test)].Name
-	return errs.New(errs.Meaning, "bad-header", "column %q seems to have patients' numbers in place of tests, and "+
-		"table %q is partitioned by it; nothing was loaded", test, t.Name).
-		WithHint("check the headings of the patient and the test; if they are right, send the file with force=1")
+	column := t.Columns[t.ColumnByID(c.exposed)].Name
+	return errs.New(errs.Meaning, "bad-header", "column %q seems to have patients' numbers, and "+
+		"table %q is partitioned by it; nothing was loaded", column, t.Name).
+		WithHint("check the headings of the patient and that column; if they are right, send the file with force=1")
 }

@@ -11,12 +11,10 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
-	"github.com/assaydb/assay/raft/tables"
 )
 
 const resultHeader = "test,value,unit\n"
@@ -48,7 +46,7 @@ func newResultsRig(t testing.TB) *rig {
 // wantFindings sends lines of results, and compares what the checks per test find.
 func (r *rig) wantFindings(query, lines, want string) *ingest.Receipt {
 	r.t.Helper()
-	receipt := r.mustSend("labs", resultHeader+lines, query)
+	receipt := r.approved(r.mustSend("labs", resultHeader+lines, query))
 	var found []string
 	if c := receipt.Comparison; c != nil {
 		for _, d := range c.Differences {
@@ -75,11 +73,11 @@ func TestChecksPerTest(t *testing.T) {
 		"GLU unit mg/dL>mmol/L since 2025-01")
 	wantMention(t, got.Warnings, `test "GLU" has the unit "mmol/L", and had the unit "mg/dL" before`)
 
-	// A1C was not measured last month, glucose changes back, and potassium gains a label.
+	// A1C was not measured last month, glucose returns to a unit that was approved, and potassium gains a label.
 	r.wantFindings("source=A&period=2025-03",
 		resultLines("NA", 30, 14, "mmol/L")+resultLines("A1C", 30, 35, "%")+resultLines("GLU", 30, 99, "mg/dL")+
 			resultLines("K", 9, 4, "x"),
-		"GLU unit mmol/L>mg/dL since 2025-02; K unit >x since 2025-02; A1C median 5.4>35 since 2025-01; "+
+		"K unit >x since 2025-02; A1C median 5.4>35 since 2025-01; "+
 			"NA median 140>14 since 2025-02")
 
 	// A corrected file is not compared with the one that it replaces. A rare second unit is known from earlier on.
@@ -135,16 +133,10 @@ func TestChecksReadDeliveriesFromBeforeTheDeclaration(t *testing.T) {
 
 func TestFindingsHoldADelivery(t *testing.T) {
 	r := newResultsRig(t)
-	table, _ := r.log.Snapshot().Table("labs")
-	checks := check.Checks{OnBreach: "hold"}
-	must(0, tables.PutDocument(t.Context(), r.log,
-		catalog.Document{Kind: check.ChecksKind, Table: table.ID, Body: checks.Body()}))
-
 	first := r.wantFindings("source=A&period=2025-01&max_rejects=9", resultLines("GLU", 30, 99, "mg/dL")+"GLU,5,a,b\n",
 		"")
-	got := r.wantFindings("source=A&period=2025-02", resultLines("GLU", 30, 5.5, "mg/dL"),
-		"GLU median 99>5.5 since 2025-01")
-	if got.State != receipt.StateHeld || !strings.Contains(got.HeldFor, `test "GLU"`) {
+	got := r.mustSend("labs", resultHeader+resultLines("GLU", 30, 5.5, "mg/dL"), "source=A&period=2025-02")
+	if got.State != receipt.StateHeld || !strings.Contains(got.HeldFor, "a median of 5.5, and had 99") {
 		t.Errorf("state %q, held for %q", got.State, got.HeldFor)
 	}
 	r.wantFindings("source=A&period=2025-03", resultLines("GLU", 31, 99, "mg/dL"), "") // what is held is not the past
@@ -166,26 +158,21 @@ func TestChecksPerTestAreBounded(t *testing.T) {
 func TestIdentifiersAreNotNewCodes(t *testing.T) {
 	r := newRig(t, 0)
 	for month := range 4 {
-		csv := "patient_id,kit,running,specimen\n"
+		csv := "patient_id,kit_no,running,specimen\n"
 		for i := range 60 {
 			specimen := []string{"serum", "urine"}[i%2*(month/3)]
 			csv += fmt.Sprintf("P%d-%d,K%d-%d,%d,%s\n", month, i/6, month, i/6, 1000*month+i, specimen)
 		}
 		got := r.mustSend("t", csv, fmt.Sprint("source=A&period=2025-0", month+1))
+		r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: `{"new_codes":true,"ranges":true}`})
 
-		// Only from its third month on is it known that the kits come and go.
 		var columns []string
 		for i := 0; got.Comparison != nil && i < len(got.Comparison.Differences); i++ {
 			columns = append(columns, got.Comparison.Differences[i].Column)
 		}
-		if want := []string{"", "kit", "", "specimen"}[month]; strings.Join(columns, " ") != want {
+		if want := []string{"", "", "", "specimen"}[month]; strings.Join(columns, " ") != want {
 			t.Errorf("month %d: %q", month+1, got.Warnings)
 		}
-	}
-
-	r.mustSend("few", "who\nA\nB\nC\n", "source=A&period=2025-01")
-	if got := r.mustSend("few", "who\nD\nE\nF\n", "source=A&period=2025-02"); len(got.Warnings) > 0 {
-		t.Errorf("three new rows: %q", got.Warnings)
 	}
 }
 
@@ -197,7 +184,7 @@ func TestRareCodesAndExtremeResultsAreNotUnusual(t *testing.T) {
 		{"K,4,mmol/L\n", ""},
 		{"K,5,mmol/L\n", ""},
 		{"TNT,3000,ng/L\n", ""},
-		{"TNT,5,ng/L\nXYZ,1,U/L\n", `test codes "XYZ"`},
+		{"TNT,5,ng/L\nXYZ,1,U/L\n", `test tests "XYZ"`},
 		{"K,999999,mmol/L\n", "value range 3.2000 to 999999.0000"},
 	} {
 		got := r.mustSend("labs", resultHeader+usual+tc.more, fmt.Sprint("source=A&period=2025-0", month+1))

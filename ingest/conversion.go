@@ -50,12 +50,11 @@ type conversion struct {
 	list      *roster.Change // nil unless the table is a list of people
 	totals    *sink.Totals   // of intake
 	measured  drift.Columns
-	sample    check.Sample
 	roles     *check.Roles      // may be nil
 	months    *slots.Months     // nil unless the sender may have forgotten the period
 	repeats   *supersede.Sample // may be nil
 	tests     *drift.Summary    // set by judge
-	exchanged bool              // set by judge: the test column may hold patients
+	exposed   uint32            // set by judge: the ID of another column that may hold the patients
 	complete  bool              // the whole file was read
 
 	rejects   reject.Log
@@ -151,7 +150,8 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	c.totals.Dates = slots.NewDateCheck(ld.req.Period, target.Table, plan.Fields, plan.Rules.Zone)
 	c.measured = drift.ColumnsOf(ld.snapshot(), target.Table)
 	c.totals.Tests = drift.NewProfile(target.Table, c.measured)
-	c.roles = check.NewRoles(check.RoleColumnsOf(ld.snapshot(), target.Table), target.Table, file, plan.Fields)
+	roles := check.RoleColumnsOf(ld.snapshot(), target.Table, ld.req.Source)
+	c.roles = check.NewRoles(roles, target.Table, file, plan.Fields)
 	if ld.lacksPeriod(target.Table) {
 		c.months = slots.NewMonths(target.Table, plan.Fields, plan.Rules.Zone)
 	}
@@ -272,9 +272,6 @@ func (c *conversion) describeChunk(chunk *rows.Chunk, hasOutside bool) {
 		c.repeats.Add(b, hasOutside)
 		c.list.Add(b)
 		c.months.Add(b)
-		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
-			c.sample.Add(b)
-		}
 	})
 }
 

@@ -36,18 +36,3 @@ func TestDamagedDocumentRefusesLoads(t *testing.T) {
 		}
 	}
 }
-
-func TestDamagedMarkIsReportedAndReplaced(t *testing.T) {
-	r := newRig(t, 0)
-	table := r.create("t", []string{"a BIGINT"}, nil, nil)
-	id := r.mustLoad("t", "a\n1\n").DeliveryID
-	mark := catalog.Document{Kind: catalog.SeenKind, Table: table.ID, Name: id.String(), Body: "{"}
-	must(r.log.Propose(t.Context(), &catalog.PutDocument{Document: mark}))
-
-	if _, err := r.loader.Receipt(t.Context(), id); !errs.Is(err, errs.Corrupt) {
-		t.Errorf("the receipt: %v", err)
-	}
-	if seen := must(r.loader.MarkSeen(t.Context(), id, "steward")).Seen; seen == nil || seen.By != "steward" {
-		t.Errorf("the new mark is %+v", seen)
-	}
-}

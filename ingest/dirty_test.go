@@ -129,7 +129,7 @@ var dirty = []struct {
 	{name: "null words not declared", in: "a,b\nNULL,1\n1,2\n", table: "a BIGINT, b BIGINT", rows: "NULL|1 / 1|2"},
 	{name: "an empty column", in: "a,b\n1,\n2,\n", table: "a BIGINT, b VARCHAR", rows: "1|NULL / 2|NULL"},
 	{name: "booleans", in: "a,b\ntrue,1\nFALSE,0\n", table: "a BOOLEAN, b BIGINT", rows: "true|1 / false|0"},
-	{name: "ambiguous dates", in: "a,b\n01/02/2025,1\n", table: "a VARCHAR, b BIGINT", rows: "01/02/2025|1"},
+	{name: "ambiguous dates", in: "a,b\n01/02/2025,1\n", code: "ambiguous-file"},
 	{
 		name: "date format declared", in: "a,b\n01/02/2025,1\n", table: "a DATE, b BIGINT", rows: "2025-02-01|1",
 		change: opt(func(o *ingest.Options) { o.DateFormat = "%d/%m/%Y" }),
@@ -375,6 +375,8 @@ func TestAnyTableComesBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
+		r.approved(rec)
 
 		last := ""
 		for _, row := range r.rows(name) {

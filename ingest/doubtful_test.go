@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -41,13 +43,17 @@ func TestEarlierGuessIsFoundAndNotInherited(t *testing.T) {
 	_, err := r.send("t", "d;v\n20/04/2025;1.018\n", "source=A&period=2025-04")
 	wantMention(t, err, `"1.018" is 1.018`, `"1.018" is 1018`)
 
-	for want := []schema.ID{multiplied.DeliveryID, turned.DeliveryID}; len(want) > 0; want = want[1:] {
-		got := must(r.loader.DoubtfulDeliveries(t.Context(), table))
-		if len(got) != len(want) || got[0].Delivery != want[0] {
-			t.Fatalf("doubtful: %v, want %v", got, want)
-		}
-		if seen := must(r.loader.MarkSeen(t.Context(), want[0], "steward")).Seen; seen == nil || seen.By != "steward" {
-			t.Errorf("seen: %v", seen)
-		}
+	got := must(r.loader.DoubtfulDeliveries(t.Context(), table))
+	if len(got) != 2 || got[0].Delivery != multiplied.DeliveryID || got[1].Delivery != turned.DeliveryID {
+		t.Fatalf("doubtful: %v", got)
+	}
+
+	// The source's record confirms one of the two readings.
+	edit := profile.RecordEdit{Table: table, Source: "A"}
+	edit.Notation = map[string]receipt.Notation{"v": {Decimal: ",", Thousands: "."}}
+	must(0, r.loader.EditSourceRecord(t.Context(), edit))
+	got = must(r.loader.DoubtfulDeliveries(t.Context(), table))
+	if len(got) != 1 || got[0].Delivery != turned.DeliveryID {
+		t.Errorf("after the declaration: %v", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
@@ -53,7 +54,7 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 				d.ID, ld.req.tense("are now", "would be")))
 		}
 		if d.Removed == 0 && !ld.req.replaces() && !allDeleted(d) {
-			c.target.Warnings = append(c.target.Warnings, fmt.Sprintf(
+			c.target.Find(finding.DoubledMonth, fmt.Sprintf(
 				"delivery %s has the same bytes, read with other options; both count until one is reverted: "+
 					"assay delivery revert %[1]s", d.ID))
 		}

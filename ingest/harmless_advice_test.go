@@ -24,15 +24,18 @@ func TestThousandsNeedConfirmation(t *testing.T) {
 	const doubt = "nothing confirms the thousands mark"
 	file := func(last string) string { return columnFile("4,5|3,9|1,2|5,1|0,9|2,4|" + last) }
 	r := newRig(t, 0)
-	wantMention(t, r.mustSend("t", file("1.100"), "source=A&period=2025-01").Warnings, doubt)
-	wantMention(t, r.mustSend("t", file("1.200"), "source=A&period=2025-02").Warnings, doubt)
-	_, err := r.send("t", file("1.300"), "source=A&period=2025-03&ask=1")
+	_, err := r.send("t", file("1.100"), "source=A&period=2025-01")
 	wantMention(t, wantRefusal(t, err, "ambiguous-file"), "thousands=. ->", "thousands=none ->")
+	r.mustSend("t", file("1.100"), "source=A&period=2025-01&thousands=.")
 
-	r.mustSend("t", file("1.300"), "source=A&period=2025-03&ask=1&thousands=.")
-	r.mustSend("t", file("1.400"), "source=A&period=2025-04&ask=1")
-	r.mustSend("t", file("1.400|1.234,5"), "source=B&ask=1")
-	if got := r.mustSend("t", file("1.500"), "source=C&ask=1&thousands=none"); got.Rejected != 1 {
+	if got := r.mustSend("t", file("1.200"), "source=A&period=2025-02"); got.State != "" {
+		t.Errorf("the source has confirmed its mark, but the file is held: %s", got.HeldFor)
+	}
+	if got := r.mustSend("t", file("1.400|1.234,5"), "source=B"); got.State != "" {
+		t.Errorf("a cell proves the mark, but the file is held: %s", got.HeldFor)
+	}
+	wantMention(t, r.mustSend("t", file("1.300"), "source=D").HeldFor, doubt)
+	if got := r.mustSend("t", file("1.500"), "source=C&thousands=none"); got.Rejected != 1 {
 		t.Errorf("%d lines were rejected", got.Rejected)
 	}
 }

@@ -10,11 +10,13 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
@@ -48,6 +50,9 @@ func (ld *load) matchTable(
 	ld.wide.unmapped = ld.noteOfWideFile(table, file)
 	if ld.wide.unmapped != "" {
 		t.Warnings = append([]string{ld.wide.unmapped}, t.Warnings...)
+		if _, hasMeasure := measure.Of(snap, table); hasMeasure {
+			t.Classify(finding.MissingIdentifiers, ld.wide.unmapped)
+		}
 	}
 	return t, nil
 }

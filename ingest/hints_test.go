@@ -220,15 +220,7 @@ var hintCases = map[string]hintCase{
 
 	// Notations of a column that became text.
 	"day or month": {
-		file: "k,v\na,01/02/2024\n", says: "declare date_format", set: "date_format=%d/%m/%Y", rows: "a,2024-02-01",
-	},
-	"day or month, among others": {
-		earlier: []string{"k,v\na,01/02/2024\n", "source=A", "k,v\nb,03/02/2024\n", "source=B"},
-		file:    "k,v\na,01/02/2024\n", says: "declare date_format", set: "date_format=%d/%m/%Y",
-		rows: "a,2024-02-01|b,2024-02-03",
-	},
-	"day or month, no slot": {
-		file: "k,v\na,01/02/2024\n", query: "mode=append", says: "declare date_format", set: "date_format=%d/%m/%Y",
+		file: "k,v\na,01/02/2024\n", says: "date_formats=v:%d/%m/%Y", set: "date_formats=v:%d/%m/%Y",
 		rows: "a,2024-02-01",
 	},
 	"short year": {file: "k,v\na,01/02/24\n", says: "date_formats=v:%d/%m/%y", set: "date_formats=v:%d/%m/%y", rows: "a,2024-02-01"},
@@ -380,7 +372,7 @@ func (f *hintFollower) submit() {
 	if err != nil {
 		f.answer = errs.As(err).Detail + "\n" + errs.As(err).Hint
 	} else {
-		f.last, f.answer = r, fmt.Sprintln(r.Problems)+strings.Join(remarks(r), "\n")
+		f.last, f.answer = f.approved(r), fmt.Sprintln(r.Problems)+strings.Join(remarks(r), "\n")
 	}
 	f.t.Log(f.answer)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/finding"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
@@ -19,7 +21,7 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	ld, req, table := c.ld, c.ld.req, c.target.Table
 	f := &check.File{
 		Table: table, Period: req.Period, SHA256: ld.sha, Zone: c.config.Plan.Rules.Zone,
-		Totals: c.totals, Sample: &c.sample, Tests: c.tests, Roles: c.roles,
+		Totals: c.totals, Tests: c.tests, Roles: c.roles,
 		Record: ld.memory.Record, Approvals: c.approvals(),
 		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
 		IsFirst:    ld.memory.Previous == nil && req.Amends.IsZero(),
@@ -51,20 +53,23 @@ func (c *conversion) approvals() *check.Approvals {
 	return survey.approvals
 }
 
-// judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
+// judge adds the findings to a receipt and returns the reason to hold the delivery, if any.
 func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ error) {
 	snap, part := c.ld.snapshot(), c.ld.req.part
 	checks, _, err := check.Of(snap, c.target.Table.ID)
-	if err != nil { // the defaults would let a file through that the table's own checks hold
+	if err != nil { // without them, a file would get through that the table's own checks hold
 		return "", err
 	}
 
 	c.tests = c.totals.Tests.Summary()
 	file := c.fileToCheck(snap)
-	if checks.HoldWarnings && !file.Corrects { // corrected lines are no sample of their file
+	if !file.Corrects { // corrected lines are no sample of their file
 		c.judgeShares(r, file.Approvals)
 	}
-	r.Comparison = file.Compare(ctx, checks, r)
+	c.findInRemarks(r)
+	if c.exposed = file.FindExposed(ctx, r); c.exposed == 0 { // otherwise the differences would quote patients
+		r.Comparison = file.Compare(ctx, checks, r)
+	}
 	if file.Rolling {
 		// When an export's months are loaded again to be held together, they no longer see one another.
 		if part.heldFor == "" {
@@ -72,37 +77,75 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 		}
 		r.Comparison = part.compared
 	}
-	check.WarnOfDifferences(r)
+	check.ReportDifferences(r)
 	if part != nil && r.Rehearsal {
 		part.rehearsed = file.AsRehearsed(r)
 	}
 
 	c.warnOfLosses(ctx, file, checks, c.replacedDeliveries(snap), r)
-	file.WarnOfRoles(ctx, checks, r)
-	c.exchanged = file.SeemsExchanged()
+	file.WarnOfRoles(r)
+	file.FindEmpty(r)
 	c.warnOfRepeats(ctx, snap, r)
 	reusedKeys := c.describeResults(r)
 	c.warnOfSharedKeys(file, r)
-
-	reasons := c.reasonsToHold(checks, r)
-	if reusedKeys != "" && !slices.Contains(reasons, reusedKeys) {
-		reasons = slices.Insert(reasons, 0, reusedKeys)
+	if !c.canWait() {
+		r.Findings = nil
 	}
-	hold = source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+	if reusedKeys != "" { // nobody but a steward can tell whose result it is, even in a correction
+		r.Find(finding.CollidingKeys, "%s", reusedKeys)
+	}
+
+	hold = reasonToHold(r)
 	if hold == "" && file.Rolling {
 		hold = part.heldFor
 	}
 	if hold != "" && r.Record != nil {
-		c.recordApprovals(r.Record, file.Approvals, checks)
+		c.recordApprovals(r.Record, file.Approvals)
+	}
+	if hold != "" && c.target.Version == 0 {
+		return "", c.askOfFirstFile(r)
 	}
 	return hold, nil
 }
 
-// recordApprovals adds to the record of a held file what its approval will confirm.
-func (c *conversion) recordApprovals(record *receipt.StoredRecord, approvals *check.Approvals, checks check.Checks) {
-	if !checks.HoldWarnings { // the steward is not asked about them
-		return
+// canWait reports whether findings hold the file. A held correction would leave its lines open, so that a second one
+// could double them. A list of opt-outs must hide its patients at once.
+func (c *conversion) canWait() bool {
+	req := c.ld.req
+	return req.Amends.IsZero() && c.ld.heals == nil && !c.target.Table.OptOutList && req.consume == nil
+}
+
+// reasonToHold sorts the findings of a receipt, the most harmful first, and sums them up. More people see the reason
+// than the file's lines, so it quotes no cell.
+func reasonToHold(r *Receipt) string {
+	kinds := finding.Kinds()
+	slices.SortStableFunc(r.Findings, func(a, b finding.Finding) int {
+		return slices.Index(kinds, a.Kind) - slices.Index(kinds, b.Kind)
+	})
+	var reasons []string
+	for _, f := range r.Findings {
+		reasons = append(reasons, r.WithoutCells(f.Text))
 	}
+	return source.Truncate(strings.Join(slices.Compact(reasons), "; "), catalog.MaxReasonBytes)
+}
+
+// askOfFirstFile refuses a file with findings that would create its table, which has no steward yet to hold it for. The
+// sender answers in the steward's place.
+func (c *conversion) askOfFirstFile(r *Receipt) error {
+	if c.ld.req.Force {
+		return nil
+	}
+	var texts []string
+	for _, f := range r.Findings {
+		texts = append(texts, f.Text)
+	}
+	asItIs := infer.Reading{Option: "force", Value: "1", Effect: "the file is right, and creates the table"}
+	return infer.Ask(strings.Join(texts, "; "), asItIs).
+		WithHint("correct the file, or send it again with force=1 if it is right")
+}
+
+// recordApprovals adds to the record of a held file what its approval will confirm.
+func (c *conversion) recordApprovals(record *receipt.StoredRecord, approvals *check.Approvals) {
 	usual := slices.Concat(approvals.Asked, record.Usual)
 	record.Usual = usual[:min(len(usual), maxUsual)]
 	t := c.target
@@ -110,24 +153,6 @@ func (c *conversion) recordApprovals(record *receipt.StoredRecord, approvals *ch
 		i := t.Table.Column(u.Column)
 		record.Notation[u.Column] = receipt.NotationFrom(t.Forms[i], t.Table.Columns[i].Type, receipt.BasisDeclared)
 	}
-}
-
-func (c *conversion) reasonsToHold(checks check.Checks, r *Receipt) []string {
-	if !c.ld.req.Amends.IsZero() { // a held correction would leave its lines open, and a second one could double them
-		return nil
-	}
-
-	reasons := checks.ReasonsToHold(r, c.target.Table)
-	for _, f := range r.Findings {
-		if reason := r.WithoutCells(f.Text); !slices.Contains(reasons, reason) {
-			reasons = append(reasons, reason)
-		}
-	}
-	hasNoResults := c.ld.wide.unmapped != "" && c.measured.Value != 0
-	if hasNoResults && checks.OnBreach == "hold" && !checks.HoldWarnings { // HoldWarnings has listed it already
-		reasons = slices.Insert(reasons, 0, c.ld.wide.unmapped)
-	}
-	return reasons
 }
 
 // replacedDeliveries lists the live deliveries whose place this load takes.

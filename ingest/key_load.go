@@ -105,7 +105,7 @@ func (c *conversion) adviseOnDates(outside *slots.Outside, warning string) strin
 		return ""
 	}
 	warning, _, _ = strings.Cut(warning, ", or send each period")
-	return warning + "; if the source's files cover several months, revert this one and send it with exports=rolling"
+	return warning + "; if the source's files cover several months, send this one with exports=rolling"
 }
 
 // compareKeys sets c.keys and fills the draft, if there is one. It does nothing for a table without a key.
@@ -193,12 +193,10 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 	}
 	c.keys.Describe(r)
 
-	hold = c.keys.ReasonToHold()
-	if hold == "" || c.ld.isRepair() {
+	if c.ld.isRepair() {
 		return ""
 	}
-	r.Warn("%s", hold)
-	return hold
+	return c.keys.ReasonToHold()
 }
 
 // moveStoredRows writes the versions of the deliveries that lose or regain rows, and adds them to tx.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/supersede"
@@ -76,8 +77,8 @@ func (c *conversion) warnOfRepeats(ctx context.Context, snap *catalog.Snapshot, 
 		ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", ld.id, "error", err)
 	}
 	if r.ProposedKey = key; rows > 0 {
-		r.Warn("this file repeats at least %s of the source's other files, and each counts twice; to count a result "+
-			"once, have a steward check and run: ALTER TABLE %s ADD PRIMARY KEY (`%s`)",
+		r.Find(finding.DoubledMonth, "this file repeats at least %s of the source's other files, and each counts "+
+			"twice; to count a result once, have a steward check and run: ALTER TABLE %s ADD PRIMARY KEY (`%s`)",
 			plural.Count(rows, "result"), naming.QuoteTable(t), strings.Join(key, "`, `"))
 	}
 }
@@ -88,21 +89,22 @@ func (c *conversion) warnOfRenumbered(ctx context.Context, req supersede.Request
 		c.ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", c.ld.id, "error", err)
 	}
 	if n > 0 && c.generated != nil {
-		r.Warn("this file repeats at least %s of the source's other files, with the same patient, time, test and "+
-			"value, and each counts twice; a source without keys must send each result in one file only",
-			plural.Count(n, "result"))
+		r.Find(finding.DoubledMonth, "this file repeats at least %s of the source's other files, with the same "+
+			"patient, time, test and value, and each counts twice; a source without keys must send each result in "+
+			"one file only", plural.Count(n, "result"))
 	} else if n > 0 {
-		r.Warn("this file repeats at least %s of the source's other files under a new key (%s), with the same "+
-			"patient, time, test and value, and each counts twice; export them with their earlier numbers",
-			plural.Count(n, "result"), strings.Join(c.target.Table.KeyNames(), ", "))
+		r.Find(finding.DoubledMonth, "this file repeats at least %s of the source's other files under a new key "+
+			"(%s), with the same patient, time, test and value, and each counts twice; export them with their "+
+			"earlier numbers", plural.Count(n, "result"), strings.Join(c.target.Table.KeyNames(), ", "))
 	}
 }
 
 // warnOfSharedKeys warns of different results under one key. The last one counts, but the order of lines proves little.
 func (c *conversion) warnOfSharedKeys(file *check.File, r *Receipt) {
 	if c.keys != nil && file.IsNews("shared key", c.keys.Differing) {
-		r.Warn("%s %s not count, because a later line has the same key (%s) and other cells; if these are "+
-			"different results, the key needs more columns", c.roles.Describe(c.keys.Differing, c.keys.FirstDiffering),
+		r.Find(finding.CollidingKeys, "%s %s not count, because a later line has the same key (%s) and other cells; "+
+			"if these are different results, the key needs more columns",
+			c.roles.Describe(c.keys.Differing, c.keys.FirstDiffering),
 			plural.Pick(c.keys.Differing, "does", "do"), strings.Join(c.target.Table.KeyNames(), ", "))
 	}
 }

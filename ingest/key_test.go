@@ -119,7 +119,7 @@ func TestKeysBeyondMemory(t *testing.T) {
 	r.createResults(true, "test")
 	january := monthOfResults(1, rows)
 	r.mustLoad("labs", january, inMonth("H1", 1))
-	got := r.mustLoad("labs", january+monthOfResults(2, rows)[len(resultsHeader):], inMonth("H1", 2))
+	got := r.approved(r.mustLoad("labs", january+monthOfResults(2, rows)[len(resultsHeader):], inMonth("H1", 2)))
 	want := supersede.Counts{New: rows, Unchanged: rows - rows/100, Amended: rows / 100, Repeated: rows / 100}
 	if got.Results.Counts != want || len(r.rows("labs")) != 2*rows {
 		t.Errorf("%+v", got.Results)

@@ -109,7 +109,7 @@ func TestLargeFileOfWordsThenNumbers(t *testing.T) {
 		if before != "" {
 			r.mustSend("t", before, "")
 		}
-		got := r.mustSend("t", csv, "")
+		got := r.mustSend("t", csv, "thousands=.")
 		if v := got.Columns[1]; got.Rejected != 0 || v.Nulls != words || v.Min != "139.5" || v.Max != "7200.0" {
 			t.Errorf("after %q: %d rejected, %+v", before, got.Rejected, v)
 		}

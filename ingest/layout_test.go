@@ -253,7 +253,7 @@ func TestLateEvidence(t *testing.T) {
 					got.Accepted, accepted, got.Rejected, got.Trailer, got.Blank)
 			}
 			for _, want := range wantWarnings {
-				if !slices.ContainsFunc(got.Warnings, func(w string) bool {
+				if !slices.ContainsFunc(remarks(got), func(w string) bool {
 					return strings.HasPrefix(w, want[0]) && strings.Contains(w, want[1])
 				}) {
 					t.Errorf("no warning %q in %q", want, got.Warnings)

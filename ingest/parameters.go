@@ -43,9 +43,6 @@ func ParseRequest(get func(name string) string) (*Request, error) {
 	if req.Spool, err = parseFlag("spool", get("spool")); err != nil {
 		return nil, err
 	}
-	if req.Ask, err = parseFlag("ask", get("ask")); err != nil {
-		return nil, err
-	}
 	if req.Remember, err = parseFlag("remember", get("remember")); err != nil {
 		return nil, err
 	}

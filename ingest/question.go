@@ -73,7 +73,7 @@ func (ld *load) firstQuestion(file *dialect.File, t *infer.Target) error {
 		}
 		return e
 	}
-	if ld.req.Ask && len(t.Unconfirmed) > 0 {
+	if t.Version == 0 && len(t.Unconfirmed) > 0 { // in a table that exists, the file waits for a steward
 		return t.Unconfirmed[0].Refusal(&ld.req.Options.Options)
 	}
 	return nil

@@ -1,15 +1,20 @@
 package ingest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -52,8 +57,6 @@ func (c *conversion) receipt() *Receipt {
 	}
 	if req.Source != "" && req.Amends.IsZero() {
 		r.Record = c.ld.memory.NextRecord(r, &c.ld.input, c.target.Proven)
-		r.Record.Scales = c.sample.Scales(r)
-		r.Record.PaddedTo = c.roles.PaddedTo()
 	}
 	c.addWarnings(r)
 	c.describeGeneratedKeys(r)
@@ -88,6 +91,15 @@ func keptFileName(name string) string {
 	return source.Truncate(strings.ToValidUTF8(name, "\uFFFD"), MaxSlotNameBytes)
 }
 
+// isMisplaced reports whether the file belongs to another period. Any date column might be a birthday or an admission,
+// so the table must have a time, or the column must have fitted the period of the source's last file.
+func (c *conversion) isMisplaced(outside *slots.Outside) bool {
+	m, _ := measure.Of(c.ld.snapshot(), c.target.Table)
+	before := cmp.Or(c.ld.memory.Previous, &Receipt{}).Outside
+	hasFitted := before != nil && before.Column == outside.Column && slots.IsTolerated(before.Rows, before.Dated)
+	return (m.Time != "" || hasFitted) && check.IsMisplaced(outside.Rows, outside.Dated)
+}
+
 func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
 	r.Warnings = append(r.Warnings, c.ld.body.Warnings...)
@@ -98,6 +110,9 @@ func (c *conversion) addWarnings(r *Receipt) {
 	r.Outside = outside
 	if warning = c.adviseOnDates(outside, warning); warning != "" {
 		r.Warnings = append(r.Warnings, warning)
+		if c.isMisplaced(outside) {
+			c.target.Classify(finding.MisplacedMonth, warning)
+		}
 	}
 	c.warnOfMissingPeriod(r)
 	c.adviseWiderTypes(r)

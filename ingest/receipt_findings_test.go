@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 )
 
@@ -92,7 +93,7 @@ func TestSwappedDaysLeaveThePeriod(t *testing.T) {
 	wantMention(t, got.Warnings, "2 of 4 rows (50.0 %) are dated outside period 2024-05")
 }
 
-func TestRangeInAnotherUnit(t *testing.T) {
+func TestDeclaredRangeFindsAnotherUnit(t *testing.T) {
 	for factor, breaches := range map[float64]int{1.0 / 18: 1, 0.25: 1, 0.6: 0, 1.3: 0, 4: 1, 18: 1} {
 		r := newRig(t, 0)
 		var got *ingest.Receipt
@@ -102,6 +103,7 @@ func TestRangeInAnotherUnit(t *testing.T) {
 				file += fmt.Sprintf("a,%.1f\n", scale*float64(50+10*i))
 			}
 			got = r.mustSend("t", file, fmt.Sprint("source=A&period=2024-0", month+1))
+			r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: `{"ranges":true}`})
 		}
 		if len(got.Comparison.Differences) != breaches {
 			t.Errorf("factor %g: %+v", factor, got.Comparison)

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"encoding/csv"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -12,6 +13,9 @@ import (
 
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/finding"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // maxUsual bounds the kinds of remark that a source's record knows. The one that it has not made for longest goes.
@@ -23,6 +27,12 @@ func (c *conversion) sortRemarks(r *Receipt) {
 	t.Weigh(convert.Unusual, slices.Concat(c.file.Warnings, c.ld.body.Warnings, c.reader.Findings().Repairs)...)
 	if before, exists := c.ld.snapshot().TableByID(t.Table.ID); exists && t.Version != 0 {
 		t.Weigh(convert.Routine, c.file.SettledRenames(before)...)
+		t.Weigh(convert.Routine, c.confirmedByHeadings()...)
+		t.Weigh(convert.Routine, c.columnsNeverSent(r)...)
+	}
+	for _, f := range slices.Concat(c.file.Findings, c.reader.Findings().Findings) {
+		t.Weigh(convert.Serious, f.Text)
+		t.Classify(f.Kind, f.Text)
 	}
 	known := c.ld.memory.Record.Usual
 	if amended := c.ld.amended; amended != nil && amended.Record != nil {
@@ -53,18 +63,60 @@ func (c *conversion) sortRemarks(r *Receipt) {
 	}
 }
 
-// judgeShares sorts the unusual remarks that count cells or records once more, by how much of the file they affect. The
+// confirmedByHeadings returns the guesses that have led to a header whose names the table knows.
+func (c *conversion) confirmedByHeadings() (remarks []string) {
+	guesses := []string{"preamble", "delimiter", "header", "header_join", "header_width"}
+	for _, e := range c.file.Evidence {
+		findsHeader := slices.Contains(guesses, e.What)
+		for _, text := range c.file.Warnings {
+			if findsHeader && c.file.HeaderLine != "" && strings.Contains(text, e.Why) {
+				remarks = append(remarks, text)
+			}
+		}
+	}
+	return remarks
+}
+
+// columnsNeverSent returns the remarks on columns that the file lacks, as its source's files have done so far. A table
+// of results has columns for all its sources, and the lack of one with a role is a finding of its own.
+func (c *conversion) columnsNeverSent(r *Receipt) []string {
+	previous := c.ld.memory.Previous
+	return slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool {
+		isAbsence := strings.HasPrefix(text, "the file has no column ") && strings.HasSuffix(text, " in every row")
+		isNew := previous != nil && !slices.Contains(slices.Concat(previous.Warnings, previous.Notes), text)
+		return c.measured.Value == 0 || !isAbsence || isNew
+	})
+}
+
+// findInRemarks makes findings of the warnings that were classified while the file was read. Some odd cells, whose text
+// is kept, only matter among the values and the times of results.
+func (c *conversion) findInRemarks(r *Receipt) {
+	m, _ := measure.Of(c.ld.snapshot(), c.target.Table)
+	for _, text := range r.Warnings {
+		kind, isFinding := c.target.Kinds[text]
+		weight, weighed := c.target.Weights[text]
+		if weighed && weight == convert.Unusual && remarkShare(text, r).Count > 0 {
+			isAbout := func(column string) bool { return strings.HasPrefix(text, fmt.Sprintf("column %q", column)) }
+			isFinding = isFinding && (isAbout(m.Value) || isAbout(m.Time))
+		}
+		if isFinding {
+			r.Findings = append(r.Findings, finding.Finding{Kind: kind, Text: text})
+		}
+	}
+}
+
+// judgeShares sorts the findings that count cells or records once more, by how much of the file they affect. The
 // approval of one odd cell must not excuse a thousand.
 func (c *conversion) judgeShares(r *Receipt, approvals *check.Approvals) {
 	for _, text := range slices.Concat(r.Warnings, r.Notes) {
 		weight, weighed := c.target.Weights[text]
 		now := remarkShare(text, r)
-		if !weighed || weight != convert.Unusual || now.Count == 0 {
+		if _, isFinding := c.target.Kinds[text]; !isFinding || !weighed || weight != convert.Unusual || now.Count == 0 {
 			continue
 		}
 
 		key, isNote := remarkKey(text), slices.Contains(r.Notes, text)
-		// A remark has no approved share if it became usual under release 0.5, or before the table held warnings.
+		// A remark has no approved share if it became usual under release 0.5, or in a table that held no files.
 		isCovered := isNote && !approvals.HasShare(key) && c.shareInPreviousFile(key).Covers(now)
 		isCovered = isCovered || approvals.CoverShare(key, now)
 
@@ -73,6 +125,8 @@ func (c *conversion) judgeShares(r *Receipt, approvals *check.Approvals) {
 		case isNote && !isCovered:
 			r.Notes = slices.DeleteFunc(r.Notes, isThis)
 			r.Warn("%s; that is a larger share of the file than was approved for this source", text)
+			c.target.Classify(c.target.Kinds[text], r.Warnings[len(r.Warnings)-1])
+			c.target.Weigh(convert.Unusual, r.Warnings[len(r.Warnings)-1])
 		case !isNote && isCovered:
 			r.Warnings = slices.DeleteFunc(r.Warnings, isThis)
 			r.Notes = append(r.Notes, text)
@@ -135,8 +189,8 @@ func (c *conversion) warnOfMissingResults(r *Receipt) {
 	t := c.target
 	for _, id := range []uint32{c.measured.Test, c.measured.Value} {
 		if i := t.Table.ColumnByID(id); i >= 0 && t.Fields[i] < 0 {
-			r.Warn("without column %q, the rows of this file count as no results; name it with columns=",
-				t.Table.Columns[i].Name)
+			r.Find(finding.MissingIdentifiers, "without column %q, the rows of this file count as no results; name "+
+				"it with columns=", t.Table.Columns[i].Name)
 		}
 	}
 }
@@ -147,12 +201,19 @@ func (c *conversion) warnOfOtherUnits(r *Receipt) {
 		return
 	}
 	before, now := subheadings(c.ld.memory.Previous), subheadings(r)
-	for _, name := range slices.Sorted(maps.Keys(now)) {
-		if was, known := before[name]; known && !strings.EqualFold(was, now[name]) {
-			r.Warn("the line below the header has changed for column %q, from %q to %q; if that is its unit, the "+
-				"values cannot be compared with earlier ones", name, was, now[name])
-		}
+	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(now)), func(name string) bool {
+		was, known := before[name]
+		return !known || strings.EqualFold(was, now[name])
+	})
+	if len(changed) == 0 {
+		return
 	}
+	name, others := changed[0], ""
+	if len(changed) > 1 {
+		others = ", and for " + plural.Count(len(changed)-1, "other column")
+	}
+	r.Find(finding.ChangedUnit, "the line below the header has changed for column %q, from %q to %q%s; if that is "+
+		"its unit, the values cannot be compared with earlier ones", name, before[name], now[name], others)
 }
 
 // subheadings returns the skipped cells below each heading.

@@ -51,7 +51,6 @@ type Request struct {
 	Rehearse  bool // check everything, commit nothing
 	FromInbox bool // whoever has put the file there is not the principal
 	Spool     bool // keep the whole file until it is examined, even for a declared table
-	Ask       bool // somebody is there to confirm a thousands mark
 	Remember  bool // apply Options.Columns to the source's later files with the same header
 
 	// Intent, if set, is called with the delivery ID before the commit is proposed. A caller that persists the ID can

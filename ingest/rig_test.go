@@ -11,7 +11,9 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/scan"
@@ -87,6 +89,14 @@ func (r *rig) mustLoad(table, csv string, change ...func(*ingest.Request)) *inge
 	rec, err := r.load(table, csv, change...)
 	if err != nil {
 		r.t.Fatalf("load %q: %v", csv[:min(len(csv), 200)], err)
+	}
+	return rec
+}
+
+// approved approves a delivery if it is held, for tests that are about what becomes of its rows.
+func (r *rig) approved(rec *ingest.Receipt) *ingest.Receipt {
+	if rec.State == receipt.StateHeld && !rec.Rehearsal {
+		must(r.loader.Approve(r.t.Context(), rec.DeliveryID, "steward", txn.Choices{}))
 	}
 	return rec
 }

@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
@@ -68,9 +70,15 @@ func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) erro
 	warning, err := slots.CheckContent(snap, table.ID, req.slot(), c.ld.sha, req.Force, visible)
 	if warning != "" {
 		c.target.Warnings = append(c.target.Warnings, warning)
+		// Two hospitals may send the same list of codes, or the same few lines, but not the same month of patients.
+		const manyRows = 20
+		hasResults := table.HasSubject() && c.measured.Value != 0 && c.totals.Rows >= manyRows
+		if hasResults && !req.Force && strings.HasSuffix(warning, slots.CountsTwice) {
+			c.target.Classify(finding.DoubledMonth, warning)
+		}
 	}
 	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" && !c.recognizesResults() {
-		c.target.Warnings = append(c.target.Warnings, overlap)
+		c.target.Find(finding.DoubledMonth, overlap)
 	}
 	if req.named() || req.Mode == ModeAppend || c.recognizesResults() || snap.Totals(table.ID).Rows == 0 {
 		return err

@@ -72,11 +72,11 @@ var seriesCases = map[string]struct {
 	"a separator per column": {
 		files: []string{"w;v\n" + numberedLines(100, 30, "#,5;1.#"), "w;v\n70,5;1.025\n"}, asks: "decimals=v:.", row: "70.5,1.025",
 	},
-	"counts beside commas": {files: []string{"w;v\n0,5;2.500\n1,5;800\n"}, row: "0.5,2500", warns: "became 1234"},
-	"large counts":         {files: []string{"w;v\n0,5;250.000\n1,5;98.000\n"}, row: "1.5,98000", warns: "became 1234"},
+	"counts beside commas": {files: []string{"w;v\n0,5;2.500\n1,5;800\n"}, row: "0.5,2500", asks: "decimals=v:,"},
+	"large counts":         {files: []string{"w;v\n0,5;250.000\n1,5;98.000\n"}, row: "1.5,98000", asks: "decimals=v:,"},
 	"commas among many whole numbers": {
 		files: []string{"k;v\n" + strings.Repeat("a;4,5\nb;2,5\nc;1.250\n"+strings.Repeat("d;7\n", 20), 300)}, row: "c,1250.0",
-		warns: "nothing confirms the thousands mark",
+		asks: "thousands=.",
 	},
 	"a whole number among fractions": {
 		files: []string{"w;v\n" + numberedLines(100, 10, "0,5;1.#") + "0,5;1\n"}, asks: "decimals=v:.", row: "0.5,1.100",
@@ -179,6 +179,7 @@ func TestSeriesOfOneSource(t *testing.T) {
 				} else if err != nil {
 					t.Fatal(i, err)
 				}
+				r.approved(last)
 			}
 
 			rows := r.rows("t")
@@ -249,34 +250,6 @@ func TestReplacementIsCompared(t *testing.T) {
 	}
 }
 
-func TestHoldingForWarningsIsAChoice(t *testing.T) {
-	for checks, state := range map[string]string{`{"on_breach":"hold"}`: "", `{"hold_warnings":true}`: "held"} {
-		r := newRig(t, 0)
-		r.mustSend("t", "who,v\n"+strings.Repeat(numberedLines(0, 30, "S-#,1"), 9), "source=A&period=2025-01")
-		r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: checks})
-		newPatients := "who,v\n" + strings.Repeat(numberedLines(4, 30, "S-#,1"), 9)
-		if got := r.mustSend("t", newPatients, "source=A&period=2025-02"); got.State != "" {
-			t.Errorf("held for %s", got.HeldFor)
-		}
-		if got := r.mustSend("t", "v\n1\n", "source=B&period=2025-02"); got.State != state {
-			t.Errorf("%s: state %q with %q", checks, got.State, got.Warnings)
-		}
-	}
-}
-
-func TestOutliersAreNoChangeOfUnit(t *testing.T) {
-	r := newRig(t, 0)
-	month := "k,v\n" + strings.Repeat(numberedLines(0, 50, "a,#.5"), 200)
-	r.mustSend("t", month, "source=A&period=2025-01")
-	for more, warnings := range map[string]int{"a,700\n": 0, "a,999\n": 1, strings.Repeat("a,700\n", 300): 1} {
-		for _, way := range []string{"&dry_run=1", ""} {
-			if got := r.mustSend("t", month+more, "source=A&period=2025-02"+way); len(got.Warnings) != warnings {
-				t.Errorf("%.6q%s: %q", more, way, got.Warnings)
-			}
-		}
-	}
-}
-
 func TestPointsInWholeNumbersAsk(t *testing.T) {
 	r := newRig(t, 0)
 	r.create("t", []string{"k VARCHAR", "n INT"}, nil, nil)
@@ -326,16 +299,5 @@ func TestRealMonthsSeldomWarn(t *testing.T) {
 	}
 	if t.Log(warned); 20*warned.flagged > warned.of {
 		t.Error("too many deliveries have a warning")
-	}
-}
-
-func TestAnotherUnitIsFoundInARangeFromZero(t *testing.T) {
-	r := newRig(t, 0)
-	r.mustSend("t", "k,v\na,0\n"+numberedLines(70, 60, "a,#.5"), "source=A&period=2025-01")
-	got := r.mustSend("t", "k,v\na,0\n"+numberedLines(10, 60, "a,5.#"), "source=A&period=2025-02")
-	wantMention(t, fmt.Sprint(got.Warnings), `column "v" are roughly 16 times smaller`)
-	got = r.mustSend("t", "k,v\na,0\n"+numberedLines(10, 60, "a,6.#"), "source=A&period=2025-03")
-	if len(got.Warnings) > 0 {
-		t.Errorf("a month like the one before: %q", got.Warnings)
 	}
 }

@@ -149,7 +149,7 @@ func TestIncompleteFollowsTheCatalog(t *testing.T) {
 	s.expectGaps(h2, "H2 (2025-02 missing)")
 	before := s.node.Catalog().Snapshot().Index()
 
-	s.putDocument("results", "checks", `{"rows_change":0.5,"on_breach":"hold"}`)
+	s.putDocument("results", "checks", `{"rows_change":0.5}`)
 	held := s.deliverMonth("H2", "2025-02", 500)
 	s.expectGaps(h2, "H2 (2025-02 held)")
 	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root", txn.Choices{})

@@ -34,7 +34,7 @@ func TestApprovalsAndRevertsGoOnDuringAnErasure(t *testing.T) {
 	s := openQuietSite(t, nil).withLabs()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient)")
 	change := s.sql("DELETE FROM labs WHERE test = 'GLU' AND patient = 'P1'")
-	s.putDocument("labs", "checks", `{"rows_change":0.5,"on_breach":"hold"}`)
+	s.putDocument("labs", "checks", `{"rows_change":0.5}`)
 	held := s.deliver("labs", "H2", "2025-02", labColumns+"P1,K,1\nP5,K,2\nP6,K,3\n")
 
 	running := s.startErasure("P1")

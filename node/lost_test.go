@@ -332,7 +332,7 @@ func TestRestoreFetchesHeldDeliveries(t *testing.T) {
 		return receipt.DeliveryID
 	}
 	r.exec("CREATE TABLE t (a BIGINT)")
-	checks := check.Checks{RowsChange: 0.5, OnBreach: "hold"}
+	checks := check.Checks{RowsChange: new(0.5)}
 	_, err := r.n.Catalog().Propose(t.Context(), &catalog.PutDocument{
 		Document: catalog.Document{Kind: check.ChecksKind, Table: r.table(), Body: checks.Body()},
 	})

@@ -214,9 +214,8 @@ func (p *sizedPlatform) createFromSample(ctx context.Context) error {
 		return err
 	}
 
-	// Nobody is there to approve a file that gets a warning, and the rivals read times in UTC.
-	cmd := exec.CommandContext(ctx, p.Binary, "table", "create", "labs", "--from", sample, "--load-doubtful",
-		"--time-zone", "UTC")
+	// The rivals read times in UTC.
+	cmd := exec.CommandContext(ctx, p.Binary, "table", "create", "labs", "--from", sample, "--time-zone", "UTC")
 	cmd.Env = append(os.Environ(), "ASSAY_URL="+p.URL(), "ASSAY_TOKEN="+p.administrator)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("set up the table: %w: %s", err, bytes.TrimSpace(out))

@@ -94,7 +94,7 @@ func (t *testbed) createRecommended(ctx context.Context, labs datagen.Laboratori
 	var text bytes.Buffer
 	path, small := filepath.Join(t.dir, "sample.csv"), datagen.Laboratories{Results: 500_000, Seed: labs.Seed}
 	t.err = cmp.Or(t.err, small.WriteDelivery(&text, datagen.Delivery{}), os.WriteFile(path, text.Bytes(), 0o600))
-	t.command(ctx, "table", "create", recommendedTable, "--from", path, "--load-doubtful", "--time-zone", "UTC")
+	t.command(ctx, "table", "create", recommendedTable, "--from", path, "--time-zone", "UTC")
 	t.as(t.Administrator, func(c *client.Client) error {
 		return c.Call(ctx, http.MethodPut, "/v1/tables/"+recommendedTable+"/standard", struct{}{}, nil)
 	})

@@ -110,8 +110,8 @@ func (d *workday) setUp() {
 	}
 	d.expect("root", `POST /v1/masks {"table":"labs","column":"patient","method":"null","to":["ben"]}`, 201, "")
 	d.expect("stella", `PUT /v1/tables/labs/mappings/* {"options":{"source_column":"site"}}`, 200, "")
-	d.expect("stella", `PUT /v1/tables/labs/checks {"new_codes":false,"on_breach":"hold"}`, 200, "")
-	d.awaitAll("H1", "GET /v1/tables/labs/checks", "hold")
+	d.expect("stella", `PUT /v1/tables/labs/checks {"rows_change":0.5}`, 200, "")
+	d.awaitAll("H1", "GET /v1/tables/labs/checks", "rows_change")
 }
 
 // startBackgroundWork returns the paths of an upload, a job and a result that H1 has on each node.

@@ -128,7 +128,7 @@ func TestDecideKill(t *testing.T) {
 				t.Fatalf("%d: %s", status, text)
 			}
 			if status, text := send(t, "PUT", p.url+"/v1/tables/labs/checks",
-				`{"on_breach":"hold","rows_change":0.5}`); status != 200 {
+				`{"rows_change":0.5}`); status != 200 {
 				t.Fatalf("%d: %s", status, text)
 			}
 		}

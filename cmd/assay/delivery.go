@@ -31,7 +31,6 @@ func (dc deliveryCmd) command() *cobra.Command {
 		dc.revertCommand(),
 		dc.decideCommand("approve", "Approve held deliveries, in the order given", "live"),
 		dc.decideCommand("decline", "Decline held deliveries, so that their rows never count", "declined"),
-		dc.decideCommand("seen", "Mark the breaches of live deliveries as seen", "marked as seen"),
 		dc.rejectsCommand(),
 		dc.correctCommand(),
 	)

@@ -23,7 +23,7 @@ func checkNotation(ctx context.Context, c *client.Client) (all []finding) {
 		}
 		for _, d := range doubtful {
 			advice := "have the file sent again with decimal=, date_format= or encoding=; if its values are right, " +
-				"run: assay delivery seen " + d.Delivery.String()
+				"declare that option with the source's next file, or in its record"
 			all = append(all, failed("notation", advice, "table %s, source %q, period %q, delivery %s: %s",
 				t.Name, d.Source, d.Period, d.Delivery, strings.Join(d.Reasons, "; ")))
 		}

@@ -157,11 +157,11 @@ func (c *clinic) plant() {
 	c.upload(plantedFile(5, 20))
 	c.sql("DELETE FROM labs WHERE patient = '" + forgotten + "' AND _period = '2025-03'")
 
-	c.want(200, "PUT", "/v1/tables/labs/checks", `{"on_breach":"hold","rows_change":0.5}`)
+	c.want(200, "PUT", "/v1/tables/labs/checks", `{"rows_change":0.5}`)
 	rejected := c.load(202, "source=H1&period=2025-04", plantedFile(6, 90)).DeliveryID.String()
 	c.run("delivery", "decline", rejected, "--reason", "too long", "--url", c.via.url)
 	c.held = c.load(202, "source=H1&period=2025-04&ack=mirror", plantedFile(7, 90)).DeliveryID.String()
-	c.want(200, "PUT", "/v1/tables/labs/checks", `{"on_breach":"warn"}`)
+	c.want(200, "PUT", "/v1/tables/labs/checks", `{"rows_change":0}`)
 
 	c.sql("CREATE TABLE copied AS SELECT _source AS site, patient, value FROM labs")
 	c.result = "/v1/queries/" + c.member("id", c.want(202, "POST", "/v1/queries", "SELECT * FROM labs"))

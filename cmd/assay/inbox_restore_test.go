@@ -158,7 +158,7 @@ func TestInboxLoadsAHeldFileAgain(t *testing.T) {
 	s := newInboxSite(t)
 	s.drop(0)
 	s.want(`"loaded":1`, 1)
-	s.must(`PUT /v1/tables/dropped_off/checks {"rows_change":0.1,"on_breach":"hold"}`)
+	s.must(`PUT /v1/tables/dropped_off/checks {"rows_change":0.1}`)
 	dropSample(t, s.data, "H0/2025-02.csv", "n\n"+strings.Repeat("1\n", 500))
 	s.want(`"loaded":2`, 1)
 	s.shutDown() // the mirror takes no held delivery

@@ -100,7 +100,7 @@ func TestMonitoringCountsDeliveries(t *testing.T) {
 
 	for path, body := range map[string]string{
 		"expectations": `{"sources":["H1","H2"],"periods":{"from":"2025-01","to":"2025-03"},"due_day":10}`,
-		"checks":       `{"rows_change":0.5,"on_breach":"hold"}`,
+		"checks":       `{"rows_change":0.5}`,
 	} {
 		req, err := http.NewRequest(http.MethodPut, n.url+"/v1/tables/labs/"+path, strings.NewReader(body))
 		noError(t, err)

@@ -55,7 +55,7 @@ func monthsEnd(t *testing.T, hospitals, analysts, rows int) {
 		users = append(users, fmt.Sprintf("a%d DEFAULT ROLE analyst", a))
 	}
 	c.addUsers(users...)
-	c.change("PUT /v1/tables/labs/sample?load_doubtful=1", string(januaryOf(0, rows)))
+	c.change("PUT /v1/tables/labs/sample", string(januaryOf(0, rows)))
 	c.sql("GRANT SELECT ON labs TO analyst")
 
 	var senders, askers sync.WaitGroup

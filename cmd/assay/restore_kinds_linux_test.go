@@ -163,7 +163,7 @@ func kindCases() map[string]kindCase {
 			show: "SELECT * FROM assay.quotas WHERE database_name = 'd_@'",
 		},
 		"source":       definitionCase("source", "sources", `{"name":"first"}`, ""),
-		"checks":       settingCase("checks", `{"rows_change":0.1}`, `{"on_breach":"hold"}`, "{}"),
+		"checks":       settingCase("checks", `{"rows_change":0.1}`, `{"ranges":true}`, "{}"),
 		"expectations": settingCase("expectations", `{"sources":["H1"]`+expected, `{"sources":["H2"]`+expected, ""),
 		"mapping":      settingCase("mappings/H1", `{"columns":{"Nr":"patient"}}`, `{"columns":{"Name":null}}`, ""),
 		"units":        settingCase("units", `{"value":"mg/dL"}`, `{"value":"mmol/L"}`, "{}"),

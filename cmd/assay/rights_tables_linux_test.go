@@ -112,7 +112,7 @@ func tableMakers() map[string][]tableMaker {
 		"a file":            {{"PUT /v1/tables/$t/load", "$file"}},
 		"a reference file":  {{"PUT /v1/tables/$t/load?reference=1", "$file"}},
 		"a template":        {{"PUT /v1/tables/$t/load?source=H1&period=2025-01&template=$t_base", "$file"}},
-		"a sample":          {{"PUT /v1/tables/$t/sample?patient_column=$p&time_zone=UTC&load_doubtful=1", "$file"}, deliver},
+		"a sample":          {{"PUT /v1/tables/$t/sample?patient_column=$p&time_zone=UTC", "$file"}, deliver},
 		"a definition":      {statement("CREATE TABLE $t " + plantedColumns), deliver},
 		"a subject":         {statement("CREATE TABLE $t " + plantedColumns + " SUBJECT ($p) PER SOURCE"), deliver},
 		"a later subject":   {deliver, {"PUT /v1/tables/$t", `{"subject":{"column":"$p","per_source":true}}`}},

@@ -308,7 +308,7 @@ func prepareHold(t *testing.T, s *subject) {
 	t.Helper()
 	prepareTable(t, s)
 	if status, text := send(t, "PUT", s.base+"/v1/tables/labs/checks",
-		`{"on_breach":"hold","rows_change":0.5}`); status != 200 {
+		`{"rows_change":0.5}`); status != 200 {
 		t.Fatalf("%d: %s", status, text)
 	}
 	s.prepared(t, loads("2025-01", lines(100, manyRows), 201))

@@ -24,7 +24,7 @@ type sampleFlags struct {
 	reading         sniffFlags
 	key, keep, omit []string
 
-	unprotected, loadDoubtful, sharedNumbers, dryRun bool
+	unprotected, sharedNumbers, dryRun bool
 }
 
 func roleFlags(b *blueprint.Blueprint) []roleFlag {
@@ -48,7 +48,6 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	fl.StringVar(&f.withdrawn, "withdrawn-when", "", "COLUMN=VALUE,...: the statuses that withdraw a result")
 	fl.StringArrayVar(&f.reading.options, "set", nil, "NAME=VALUE: how to read the sample, as for assay sniff")
 	fl.BoolVar(&f.unprotected, "unprotected", false, "say that the table is not about patients")
-	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
 	fl.BoolVar(&f.sharedNumbers, "shared-patient-numbers", false, "a patient has the same number at all hospitals")
 	fl.StringVar(&f.layout, "layout", "", "for a sample with a column for each test: long, or wide to keep them")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "only print the proposal")
@@ -93,7 +92,7 @@ func flagOf(role string) string { return strings.ReplaceAll(role, "_", "-") }
 func (f *sampleFlags) propose(sniffed *ingest.Sniffed) (*blueprint.Blueprint, error) {
 	c := blueprint.Choices{
 		Roles: map[string]string{}, Layout: f.layout, Keep: f.keep, Omit: f.omit,
-		Unprotected: f.unprotected, LoadDoubtful: f.loadDoubtful, SharedNumbers: f.sharedNumbers,
+		Unprotected: f.unprotected, SharedNumbers: f.sharedNumbers,
 	}
 	for _, role := range blueprint.RoleNames() {
 		if flag := f.set.Lookup(flagOf(role)); flag.Changed {

@@ -46,7 +46,7 @@ func TestLifecycleAmongOtherFeatures(t *testing.T) {
 		load("H1", m, 2)
 	}
 	c.sql("CREATE MATERIALIZED VIEW study.monthly AS SELECT _period, SUM(value) AS n FROM study.labs GROUP BY 1")
-	c.change("PUT"+table+"checks", `{"on_breach":"hold"}`)
+	c.change("PUT"+table+"checks", `{"rows_change":0.5}`)
 	if r := load("H1", 1, 50); r.status != http.StatusAccepted {
 		t.Fatalf("not held: %s", r.body)
 	}

@@ -17,15 +17,12 @@ func Blueprint(b *blueprint.Blueprint) string {
 
 // Created sums up the table that was made from a blueprint. platformZone is empty if the platform has none.
 func Created(name string, b *blueprint.Blueprint, platformZone string, dryRun bool) string {
-	verb, protection, doubtful := "is", "protected", "held"
+	verb, protection := "is", "protected"
 	if dryRun {
 		verb = "would be"
 	}
 	if b.Unprotected {
 		protection = "not protected"
-	}
-	if b.LoadDoubtful {
-		doubtful = "loaded"
 	}
 
 	zone := cmp.Or(platformZone, "UTC")
@@ -34,6 +31,6 @@ func Created(name string, b *blueprint.Blueprint, platformZone string, dryRun bo
 	} else if b.Measure.TimeZone != measure.PlatformZone {
 		zone = cmp.Or(b.Measure.TimeZone, zone)
 	}
-	return fmt.Sprintf("table %s %s created: %s, doubtful files are %s, times are in %s\n",
-		name, verb, protection, doubtful, zone)
+	return fmt.Sprintf("table %s %s created: %s, doubtful files are held, times are in %s\n",
+		name, verb, protection, zone)
 }

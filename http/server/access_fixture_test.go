@@ -54,14 +54,14 @@ func newConsortium(t *testing.T, with setup) *consortium {
 		`POST /v1/policies {"name":"one","table":"labs","to":["partial"],`+
 			`"conditions":[{"column":"site","values":["H1"]}]}`,
 		`POST /v1/policies {"name":"every","table":"labs","to":["analyst"]}`,
-		warnOnBreach,
+		allowAnySize,
 		"PUT /v1/tables/labs/expectations "+expectations)
 	return c
 }
 
 const (
-	warnOnBreach = `PUT /v1/tables/labs/checks {"new_codes":false}`
-	holdOnBreach = `PUT /v1/tables/labs/checks {"new_codes":false,"on_breach":"hold"}`
+	allowAnySize   = `PUT /v1/tables/labs/checks {"rows_change":0}`
+	holdOtherSizes = `PUT /v1/tables/labs/checks {"rows_change":0.5}`
 )
 
 const expectations = `{"sources":["H1","H2"],"periods":{"from":"2025-01","to":"2025-02"},"due_day":10}`
@@ -241,8 +241,8 @@ func (c *consortium) create(kind string) string {
 	case "delivery":
 		return c.deliver("h1", "H1", name, row+row+"H1,too,many,fields\n"+row)
 	case "held":
-		c.administer(holdOnBreach)
-		defer c.administer(warnOnBreach)
+		c.administer(holdOtherSizes)
+		defer c.administer(allowAnySize)
 		year := strconv.Itoa(1950 + 2*c.serial)
 		c.deliver("h1", "H1", year+"-01", row)
 		return c.deliver("h1", "H1", year+"-02", row+row+row)

@@ -252,7 +252,7 @@ func TestRetypeRecoversNoRowsOfAnotherSource(t *testing.T) {
 
 func TestSenderCannotAvoidAHold(t *testing.T) {
 	c := newConsortium(t, setup{})
-	c.administer(holdOnBreach)
+	c.administer(holdOtherSizes)
 	load := func(caller, params string, rows, status int) response {
 		t.Helper()
 		csv := labHeader + strings.Repeat("H1,"+c.freshName()+",1\n", rows)

@@ -59,7 +59,6 @@ type Loader interface {
 	Approve(ctx context.Context, delivery schema.ID, by string, choices txn.Choices) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	DeclareEmpty(ctx context.Context, table string, e ingest.EmptyPeriod) (*ingest.Receipt, error)
-	MarkSeen(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]profile.Doubtful, error)
 	SourceRecord(ctx context.Context, t *schema.Table, source string) (profile.SourceRecord, error)
 	EditSourceRecord(ctx context.Context, edit profile.RecordEdit) error

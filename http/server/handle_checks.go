@@ -20,7 +20,7 @@ func (h checkHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/checks", handle: h.get,
 			id: "getChecks", tag: "slots",
-			summary: "Get the checks that compare a delivery with the previous period",
+			summary: "Get the declared checks, which compare a delivery with the previous period",
 			rule:    gate.SeesTable, audit: trail.Refusals,
 			request:   noBody(),
 			responses: okJSON[checksResponse]("the checks"),
@@ -28,7 +28,7 @@ func (h checkHandlers) routes() []route {
 		{
 			method: "PUT", path: "/v1/tables/{t}/checks", handle: h.put,
 			id: "putChecks", tag: "slots",
-			summary: "Set the checks, and whether a failed check holds the delivery",
+			summary: "Declare checks that hold a delivery, beyond the findings of every table",
 			rule:    gate.Manages, audit: trail.Ahead,
 			request:   jsonBody[check.Checks](),
 			responses: okJSON[checksResponse]("the checks"),
@@ -36,7 +36,7 @@ func (h checkHandlers) routes() []route {
 		{
 			method: "DELETE", path: "/v1/tables/{t}/checks", handle: deleteDocument(h.catalog, check.ChecksKind),
 			id: "deleteChecks", tag: "slots",
-			summary: "Reset the checks to their defaults",
+			summary: "Remove the declared checks",
 			rule:    gate.Manages, audit: trail.Ahead,
 			request:   noBody(),
 			responses: []response{{204, noBody(), "reset"}},
@@ -63,14 +63,14 @@ func (h checkHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, http.StatusOK, checksResponse{c, !own})
 }
 
-// put replaces the checks. Omitted fields get their default values.
+// put replaces the checks. An omitted field declares nothing.
 func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	_, t, err := tableOf(h.catalog, r)
 	if err != nil {
 		return err
 	}
 
-	c := check.Defaults()
+	var c check.Checks
 	if err := readJSON(r, &c); err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := tables.PutDocument(r.Context(), conditionOf(r).On(h.catalog), doc); err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, checksResponse{c, false})
+	return writeJSON(w, http.StatusOK, checksResponse{c, c == check.Checks{}})
 }
 
 // deleteDocument returns a handler that deletes a table's document of the given kind.

@@ -79,11 +79,11 @@ func TestHold(t *testing.T) {
 	r := start(t, setup{})
 	slot := "/v1/tables/labs/load?source=H1&period="
 	r.put(t, slot+"2025-01", codes(100, "A"), http.StatusCreated)
-	if a := r.send(t, "PUT", "/v1/tables/labs/checks", `{"on_breach":"pray"}`); a.status != 422 ||
+	if a := r.send(t, "PUT", "/v1/tables/labs/checks", `{"nulls_change":7}`); a.status != 422 ||
 		a.code() != "bad-checks" {
 		t.Errorf("bad checks: %d %s", a.status, a.body)
 	}
-	if a := r.send(t, "PUT", "/v1/tables/labs/checks", `{"on_breach":"hold"}`); a.status != 200 {
+	if a := r.send(t, "PUT", "/v1/tables/labs/checks", `{"rows_change":0.5}`); a.status != 200 {
 		t.Fatal(a.body)
 	}
 

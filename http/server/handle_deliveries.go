@@ -76,14 +76,6 @@ func (h deliveryHandlers) routes() []route {
 			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
 		{
-			method: "POST", path: "/v1/deliveries/{id}/seen", handle: h.markSeen,
-			id: "markDeliverySeen", tag: "slots",
-			summary: "Mark the breaches of a live delivery as seen",
-			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
-			request:   noBody(),
-			responses: okJSON[ingest.Receipt]("the receipt"),
-		},
-		{
 			method: "GET", path: "/v1/tables/{t}/doubtful-deliveries", handle: h.listDoubtful,
 			id: "listDoubtfulDeliveries", tag: "tables",
 			summary: "List the live deliveries whose numbers or dates may have been misread",
@@ -309,18 +301,6 @@ func (h deliveryHandlers) reject(w http.ResponseWriter, r *http.Request) error {
 func writeDecision(w http.ResponseWriter, r *http.Request, receipt *ingest.Receipt) error {
 	if report.Wanted(r) {
 		return report.Write(w, http.StatusOK, report.Receipt(receipt))
-	}
-	return writeJSON(w, http.StatusOK, receipt)
-}
-
-func (h deliveryHandlers) markSeen(w http.ResponseWriter, r *http.Request) error {
-	id, err := deliveryID(h.loader, r)
-	if err != nil {
-		return err
-	}
-	receipt, err := h.loader.MarkSeen(r.Context(), id, principalOf(r))
-	if err != nil {
-		return err
 	}
 	return writeJSON(w, http.StatusOK, receipt)
 }

@@ -34,7 +34,7 @@ type sampleResponse struct {
 
 func (h sampleHandlers) routes() (routes []route) {
 	params := []string{
-		"layout", "key", "keep", "omit", "withdrawn_when", "time_zone", "unprotected", "load_doubtful",
+		"layout", "key", "keep", "omit", "withdrawn_when", "time_zone", "unprotected",
 		"shared_patient_numbers", dryRunParam,
 	}
 	for _, role := range blueprint.RoleNames() {
@@ -121,7 +121,7 @@ func parseChoices(q *urlParams) blueprint.Choices {
 	}
 	c := blueprint.Choices{
 		Roles: map[string]string{}, Layout: q.text("layout"), Keep: list("keep"), Omit: list("omit"),
-		Unprotected: q.flag("unprotected"), LoadDoubtful: q.flag("load_doubtful"),
+		Unprotected:   q.flag("unprotected"),
 		SharedNumbers: q.flag("shared_patient_numbers"),
 	}
 	for _, role := range blueprint.RoleNames() {

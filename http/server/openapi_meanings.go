@@ -43,7 +43,6 @@ var queryMeanings = map[string]parameterMeaning{
 	"withdrawn_when":         {text: "the statuses that withdraw a result, as COLUMN=VALUE,VALUE"},
 	"time_zone":              {text: "the zone of the table's times and days, such as Europe/Berlin, or platform"},
 	"unprotected":            {"the table is not about patients", switchValues},
-	"load_doubtful":          {"let a file with a warning count without approval", switchValues},
 	"shared_patient_numbers": {"a patient has the same number at all hospitals", switchValues},
 	"putSample key":          sampleKeyMeaning,
 	"postSample key":         sampleKeyMeaning,

@@ -31,7 +31,7 @@ func TestRedefinitionsKeepTraits(t *testing.T) {
 	c.administer(maskPatients)
 	steward, load := c.as("steward"), "PUT /v1/tables/lbas/load?source=H1&period="
 	steward.expect(load+"2025-01&template=labs "+labHeader+"H1,a,1\n", 201, "")
-	c.administer(`PUT /v1/tables/lbas/checks {"on_breach":"hold"}`, `PUT /v1/tables/lbas {"inferred":true}`)
+	c.administer(`PUT /v1/tables/lbas/checks {"rows_change":0.5}`, `PUT /v1/tables/lbas {"inferred":true}`)
 	held := c.locationID(steward.expect(load+"2025-02 "+labHeader+strings.Repeat("H1,a,1.5\n", 9), 202, "widened"))
 	c.administer("POST /v1/sql ALTER TABLE lbas SET REFERENCE")
 	steward.expect("POST /v1/deliveries/"+held+"/approve", 409, "table-changed")

@@ -34,27 +34,14 @@ func TestApprovalCoversItsShare(t *testing.T) {
 			on := func(m int, days string) string { return month(m, onDays(days, edit[0], edit[1])...) }
 			p := setUp(t, month(1, "NA;131", "NA;pending"))
 			p.send(month(1), january, "")
-			p.send(on(2, "05"), february, warning)
+			p.hold(on(2, "05"), february, warning)
 			if r := p.send(on(3, "0[5-8]"), march, ""); !strings.Contains(strings.Join(r.Notes, " "), warning) {
 				t.Errorf("the notes are silent: %q", r.Notes)
 			}
-			p.send(on(4, "0[1-9]"), april, warning) // about twice March, but nine times what was approved
+			p.hold(on(4, "0[1-9]"), april, warning) // about twice March, but nine times what was approved
 			p.send(on(5, "1."), may, "")
 		})
 	}
-}
-
-func TestRemarkWithoutAnApprovedShare(t *testing.T) {
-	flagged := func(m int, days string) string { return month(m, onDays(days, `;K;4,\d`, ";K;5,9 hem")...) }
-	p := setUp(t, month(1, "NA;131", "NA;pending"))
-	p.setChecks(`{"on_breach":"hold"}`)
-	ingesttest.Must(p.try(flagged(1, "05"), january))
-	p.send(flagged(2, "0[1-9]"), february, "") // a table that holds no warnings judges no shares
-
-	p.setChecks(`{"hold_warnings":true,"nulls_change":0}`)
-	p.send(flagged(3, "1."), march, "")
-	p.send(flagged(4, "05"), april, "")
-	p.send(flagged(5, "1."), may, "a larger share")
 }
 
 func TestRollingExportKeepsItsApprovedShare(t *testing.T) {
@@ -73,11 +60,7 @@ func TestResultsNeedAPatientATestAndATime(t *testing.T) {
 		"before 1901 in 1 row (line 3)":             onDays("01", "2025-01-01", "1900-01-01"),
 	} {
 		t.Run(warning, func(t *testing.T) {
-			setUp(t, month(1)).send(month(1, edits...), january, warning)
-
-			p := setUp(t, month(1))
-			p.setChecks(`{"on_breach":"hold"}`)
-			p.send(month(1, edits...), january, "")
+			setUp(t, month(1)).hold(month(1, edits...), january, warning)
 		})
 	}
 }
@@ -88,7 +71,7 @@ func TestPeriodIsCheckedAgainstTheTablesTime(t *testing.T) {
 	}
 	p := setUp(t, reported(1))
 	p.send(reported(1), january, "")
-	p.send(reported(2, `2025-02(-\d\d 07)`, "2024-11$1"), february, "outside the period in 56 of 56 rows")
+	p.hold(reported(2, `2025-02(-\d\d 07)`, "2024-11$1"), february, "outside the period in 56 of 56 rows")
 	p.send(reported(3, `2025-03(-\d\d 07)`, "2024-12$1"), march, "")
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
@@ -43,7 +42,6 @@ type Blueprint struct {
 	Reference      bool `json:"reference,omitempty"`              // it is a list, and takes no hospital's files
 	SharedNumbers  bool `json:"shared_patient_numbers,omitempty"` // a patient has one number at all hospitals
 	Unprotected    bool `json:"unprotected,omitempty"`            // the table is not about patients
-	LoadDoubtful   bool `json:"load_doubtful,omitempty"`          // a file with a warning counts without approval
 	RejectOddCells bool `json:"reject_odd_cells,omitempty"`       // only columns with OddCells accept them
 
 	SetsPlatform bool `json:"-"` // its author may change the platform's settings
@@ -221,13 +219,6 @@ func (b *Blueprint) Definition() *tables.Definition {
 
 // documents returns the settings of a resolved blueprint, except for its measure.
 func (b *Blueprint) documents() (docs []catalog.Document) {
-	if !b.LoadDoubtful && !b.Reference {
-		checks := check.Defaults()
-		checks.OnBreach = "hold"
-		checks.HoldWarnings = true
-		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})
-	}
-
 	units := map[string]string{}
 	mapping := profile.Mapping{Columns: profile.ColumnMap{}, Options: map[string]string{}, Tests: b.tests()}
 	// Without a header, fields count by position unless the mapping names them.

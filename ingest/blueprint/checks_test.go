@@ -23,27 +23,27 @@ func TestFirstFileIsChecked(t *testing.T) {
 		"no day after 2025-01-19":                     {"-01-2", "-01-1"},
 		"":                                            {"^001021.*\n", "$0$0"},
 	} {
-		t.Run(warning, func(t *testing.T) { setUp(t, month(1)).send(month(1, edits...), january, warning) })
+		t.Run(warning, func(t *testing.T) { setUp(t, month(1)).hold(month(1, edits...), january, warning) })
 	}
 }
 
 func TestLaterFileIsChecked(t *testing.T) {
 	for warning, file := range map[string]string{
-		`"result_id" have lost leading zeros`:  month(2, "^00", ""),
-		`before: "POT"`:                        month(2, ";K;", ";POT;"),
-		`before: "k"`:                          month(2, "^(002012.*);K;", "$1;k;"),
-		"":                                     month(2, "^(002012.*);K;", "$1;MG;"),
-		"have gained leading zeros":            month(2, ";5000300", ";05000300"),
-		"changed their shape from 9 to A-9":    month(2, ";5000300", ";P-5000300"),
-		"had 12 digits and now have 8":         month(2, ";5000300", ";300"),
-		"no day after 2025-02-16":              month(2, `^.*-02-(1[7-9]|2\d).*\n`, ""),
-		"no day from 2025-02-10 to 2025-02-19": month(2, `^.*-02-1.*\n`, ""),
+		`"result_id" have lost leading zeros`:                   month(2, "^00", ""),
+		`"POT"; they seem to be other codes`:                    month(2, ";K;", ";POT;"),
+		`"k"; they seem to be other codes`:                      month(2, "^(002012.*);K;", "$1;k;"),
+		"":                                                      month(2, "^(002012.*);K;", "$1;MG;"),
+		"have gained leading zeros":                             month(2, ";5000300", ";05000300"),
+		"changed their shape from 9 to A-9":                     month(2, ";5000300", ";P-5000300"),
+		"had 12 digits and now have 8":                          month(2, ";5000300", ";300"),
+		"no day after 2025-02-16":                               month(2, `^.*-02-(1[7-9]|2\d).*\n`, ""),
+		"no day from 2025-02-10 to 2025-02-19":                  month(2, `^.*-02-1.*\n`, ""),
 		"2 results of the source's other files under a new key": month(2) + month(1, "^00128", "00928", "^(res|001).*\n", ""),
 	} {
 		t.Run(warning, func(t *testing.T) {
 			p := setUp(t, month(1))
 			p.send(month(1), january, "")
-			p.send(file, february, warning)
+			p.hold(file, february, warning)
 		})
 	}
 }
@@ -92,7 +92,7 @@ func TestApprovedFindingsAreNotHeldAgain(t *testing.T) {
 	} {
 		p := setUp(t, month(1))
 		p.send(month(1), january, "")
-		p.send(month(2, edits...), february, warning)
+		p.hold(month(2, edits...), february, warning)
 		p.send(month(3), march, "")
 		p.send(month(4, edits...), "period=2025-04", "")
 	}

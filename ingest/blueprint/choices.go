@@ -19,7 +19,7 @@ type Choices struct {
 	TimeZone      *string
 	Keep, Omit    []string // headings
 
-	Unprotected, LoadDoubtful, SharedNumbers bool
+	Unprotected, SharedNumbers bool
 }
 
 // RoleNames lists the roles that a person can choose, in the order in which they are shown. The last names any
@@ -52,7 +52,7 @@ func (c Choices) Propose(sample *infer.Sniffed) (*Blueprint, error) {
 		_, isAnswered := c.Roles[q.Role]
 		return isAnswered || q.Role == "patient" && c.Unprotected
 	})
-	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = c.Unprotected, c.LoadDoubtful, c.SharedNumbers
+	b.Unprotected, b.SharedNumbers = c.Unprotected, c.SharedNumbers
 
 	if c.Unprotected && !meaning.Names(b.Patient, meaning.Patient) { // only its values had suggested it
 		b.Patient = ""

@@ -82,14 +82,14 @@ func TestSmallSourceVariesByChance(t *testing.T) {
 		{before: 6, now: 14},
 		{before: 20, now: 3, warning: "30 rows, 200 before"},
 		{before: 70, now: 30, warning: "300 rows, 700 before"},
-		{14, 6, `{"hold_warnings":true,"rows_change":0.4}`, "60 rows, 140 before"},
-		{14, 6, `{"on_breach":"hold"}`, "60 rows, 140 before"},
+		{14, 6, `{"rows_change":0.4}`, "60 rows, 140 before"},
+		{14, 6, `{"rows_change":0.5}`, "60 rows, 140 before"},
 	} {
 		p := setUp(t, month(1))
 		if c.checks != "" {
 			p.setChecks(c.checks)
 		}
 		p.send(visits(1, c.before), january, "")
-		p.send(visits(2, c.now), february, c.warning)
+		p.hold(visits(2, c.now), february, c.warning)
 	}
 }

@@ -87,7 +87,7 @@ func TestFHIRObservations(t *testing.T) {
 
 	p := setUp(t, month(1))
 	const paths = "$.effectivePeriod.start:taken|effectiveDateTime:taken|effectiveInstant:taken"
-	ingesttest.Must(p.try(observations, "table=paths&columns="+paths))
+	ingesttest.Must(p.try(observations, "table=paths&force=1&columns="+paths))
 	p.wantRows("paths", "2025-01-0.T", 3)
 }
 

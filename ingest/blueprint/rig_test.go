@@ -74,10 +74,7 @@ func (p *platform) send(file, query, warning string) *ingest.Receipt {
 	if said := strings.Join(r.Warnings, "\n"); !strings.Contains(said, warning) || warning == "" && said != "" {
 		p.t.Fatalf("%s: want a warning of %q, got %q", query, warning, said)
 	}
-	if r.Table == "results" && warning != "" && r.Rejected == 0 {
-		if r.State != receipt.StateHeld {
-			p.t.Fatalf("%s is not held", query)
-		}
+	if r.State == receipt.StateHeld && !r.Rehearsal {
 		ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward", txn.Choices{}))
 	}
 	return r

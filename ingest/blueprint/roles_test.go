@@ -169,7 +169,7 @@ func TestOnlyMeasurementsBecomeTests(t *testing.T) {
 
 	file := sample("sample_id,patient_id,date,Kasse,Prothrombin time,Low density lipoprotein,status")
 	p := setUp(t, file)
-	p.send(file, january, `no column "unit"`)
+	p.send(file, january, "")
 	p.wantRows("results", "M", 38)
 	p.wantRows("results", `,410\d,final,(Prothrombin time|Low density lipoprotein),`, 38)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/schema"
@@ -39,7 +40,14 @@ type statusCount struct {
 }
 
 func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
-	c := cellChecks{file: file, test: fields[r.test], value: fields[r.value]}
+	hasMeasure := r.test >= 0 && r.value >= 0
+	c := cellChecks{file: file, test: -1}
+	if hasMeasure {
+		c.test, c.value = fields[r.test], fields[r.value]
+	} else if c.value = slices.IndexFunc(file.Names, namesValue); c.value < 0 {
+		return cellChecks{} // in a list of orders or visits, a cancellation is a fact like any other
+	}
+
 	for field, name := range file.Names {
 		s := &statusField{field: field, values: map[string]*statusCount{}}
 		if i := slices.Index(fields, field); i >= 0 {
@@ -48,7 +56,8 @@ func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
 		if s.withdrawsIn(r.table) || meaning.Names(name, meaning.Status) {
 			c.statuses = append(c.statuses, s)
 		}
-		if meridiemName.MatchString(name) || meaning.Names(name, meaning.Sign) && field != c.value {
+		isPart := meridiemName.MatchString(name) || meaning.Names(name, meaning.Sign) && field != c.value
+		if isPart && hasMeasure {
 			c.parts = append(c.parts, s)
 		}
 	}
@@ -57,6 +66,8 @@ func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
 	}
 	return c
 }
+
+func namesValue(heading string) bool { return meaning.Names(heading, meaning.Value) }
 
 func (s *statusField) withdrawsIn(t *schema.Table) bool {
 	return s.column != nil && s.column.ID == t.Key.Status
@@ -105,9 +116,9 @@ func (s *statusField) add(cell []byte, line int64, hasResult bool) {
 func (f *File) warnOfCells(r *receipt.Receipt) {
 	c, t := &f.Roles.cells, f.Table
 	if f.IsNews("no test", c.emptied.Count) && f.Totals.Nulls[f.Roles.test] > 0 {
-		r.Warn("the word for a missing value has emptied column %q in %s; if it is the code of a test, as NA is of "+
-			"sodium, send the file with another null=", t.Columns[f.Roles.test].Name,
-			c.emptied.describe())
+		r.Find(finding.MissingIdentifiers, "the word for a missing value has emptied column %q in %s; if it is the "+
+			"code of a test, as NA is of sodium, send the file with another null=",
+			t.Columns[f.Roles.test].Name, c.emptied.describe())
 	}
 
 	for _, s := range c.parts {
@@ -123,15 +134,16 @@ func (f *File) warnOfCells(r *receipt.Receipt) {
 				continue
 			}
 			count, fault := s.values[value], "status "+value
-			if !count.HasResult && f.Approvals.Cover(fault) || !f.IsNews(fault, count.Count) {
+			mayBeHabit := !count.HasResult || f.Roles.value < 0 // without a measure, queries may well select by status
+			if mayBeHabit && f.Approvals.Cover(fault) || !f.IsNews(fault, count.Count) {
 				continue
 			}
 			needs := "that value in WITHDRAWN WHEN"
 			if s.column == nil || !t.HasKey() {
 				needs = "a key, that column, and " + needs
 			}
-			r.Warn("the status %q in column %q seems to cancel %s, but withdraws nothing; for that, the table needs %s",
-				value, name, count.describe(), needs)
+			r.Find(finding.CancelledResults, "the status %q in column %q seems to cancel %s, but withdraws nothing; "+
+				"for that, the table needs %s", value, name, count.describe(), needs)
 		}
 	}
 }
@@ -145,8 +157,9 @@ func (f *File) warnOfDone(r *receipt.Receipt, s *statusField) {
 		count := cmp.Or(s.values[letter], s.values[strings.ToLower(letter)], &statusCount{})
 		isUsual := count.Count >= manyCodes && 2*count.Count > f.Roles.rows
 		if len(letter) == 1 && isUsual && count.HasResult {
-			r.Warn("the status %q in column %q withdraws most of this file, %s; if this source means something else "+
-				"by it, take it out of WITHDRAWN WHEN", letter, s.column.Name, count.describe())
+			r.Find(finding.DroppedResults, "the status %q in column %q withdraws most of this file, %s; if this "+
+				"source means something else by it, take it out of WITHDRAWN WHEN",
+				letter, s.column.Name, count.describe())
 		}
 	}
 }
@@ -161,8 +174,12 @@ func (f *File) warnOfPart(r *receipt.Receipt, s *statusField) {
 	}
 	for _, value := range changing {
 		if count := s.values[value]; count != nil && f.IsNews("part "+name, count.Count) {
-			r.Warn("column %q has %q in %s, but the value or time to which it belongs is stored without it; export "+
-				"both in one column", name, value, count.describe())
+			kind := finding.MisreadDate
+			if value == "-" {
+				kind = finding.MisreadNumber
+			}
+			r.Find(kind, "column %q has %q in %s, but the value or time to which it belongs is stored without it; "+
+				"export both in one column", name, value, count.describe())
 			return
 		}
 	}

@@ -3,44 +3,37 @@ package check
 import (
 	"encoding/json"
 
-	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // ChecksKind is the kind of catalog document that stores a table's Checks.
 const ChecksKind = catalog.ChecksKind
 
-// Checks configures the comparison of a delivery with its source's previous period.
+// Checks are what a steward adds to the closed list of findings. Each compares a delivery with its source's previous
+// period, and holds a file that fails it. The zero value declares none.
 type Checks struct {
-	RowsChange  float64 `json:"rows_change"`  // allowed relative change in row count; 0 disables
-	NullsChange float64 `json:"nulls_change"` // allowed change in a column's NULL fraction; 0 disables
-	NewCodes    bool    `json:"new_codes"`    // flag new values in text columns with up to 100 distinct ones
-	Ranges      bool    `json:"ranges"`       // flag numbers outside the old range by more than its width
-	OnBreach    string  `json:"on_breach"`    // "warn", or "hold" for approval
+	// RowsChange is the allowed relative change in the number of rows, and 0 allows any. It replaces the rules by which
+	// a month's size shows that it is half or doubled.
+	RowsChange *float64 `json:"rows_change,omitempty"`
 
-	HoldWarnings bool `json:"hold_warnings,omitempty"` // hold a file for any warning, not only for a breach
+	NullsChange float64 `json:"nulls_change,omitempty"` // allowed change in a column's NULL fraction; 0 allows any
+	NewCodes    bool    `json:"new_codes,omitempty"`    // hold new values in text columns with up to 100 distinct ones
+	Ranges      bool    `json:"ranges,omitempty"`       // hold numbers outside the old range by more than its width
 }
 
-// Defaults returns the checks for tables that have none. They only warn.
-func Defaults() Checks {
-	return Checks{RowsChange: 0.5, NullsChange: 0.2, NewCodes: true, Ranges: true, OnBreach: "warn"}
+func (c *Checks) areDeclared() bool {
+	return c.RowsChange != nil && *c.RowsChange > 0 || c.NullsChange > 0 || c.NewCodes || c.Ranges
 }
-
-// Holds reports whether a finding can hold a delivery for approval.
-func (c *Checks) Holds() bool { return c.OnBreach == "hold" || c.HoldWarnings }
 
 // Validate rejects out-of-range settings.
 func (c *Checks) Validate() error {
 	switch {
-	case c.RowsChange < 0 || c.RowsChange > 1000 || c.RowsChange != c.RowsChange:
-		return errs.New(errs.Meaning, "bad-checks", "rows_change=%v is not 0 to 1000", c.RowsChange)
-	case c.NullsChange < 0 || c.NullsChange > 1 || c.NullsChange != c.NullsChange:
+	case c.RowsChange != nil && !(0 <= *c.RowsChange && *c.RowsChange <= 1000):
+		return errs.New(errs.Meaning, "bad-checks", "rows_change=%v is not 0 to 1000", *c.RowsChange)
+	case !(0 <= c.NullsChange && c.NullsChange <= 1):
 		return errs.New(errs.Meaning, "bad-checks", "nulls_change=%v is not 0 to 1", c.NullsChange)
-	case c.OnBreach != "warn" && c.OnBreach != "hold":
-		return errs.New(errs.Meaning, "bad-checks", "on_breach=%q is neither warn nor hold", c.OnBreach)
 	}
 	return nil
 }
@@ -54,34 +47,37 @@ func (c *Checks) Body() string {
 	return string(text)
 }
 
-// Of returns a table's checks. own is false if they are the defaults.
-func Of(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err error) {
-	c = Defaults()
-	doc, ok := snap.Document(ChecksKind, table, "")
-	if !ok {
-		return c, false, nil
-	}
-	if err := storedjson.Decode(doc.Body, &c, "the table's checks"); err != nil {
-		return Defaults(), true, errs.As(err).WithHint("have a steward set the table's checks again")
-	}
-	return c, true, nil
+// storedChecks is the document of any release. Those before 0.7 wrote every member, also where it had its default.
+type storedChecks struct {
+	Checks
+	OnBreach     string `json:"on_breach"`
+	HoldWarnings bool   `json:"hold_warnings"`
 }
 
-// ReasonsToHold returns the findings on a receipt for which the checks hold a delivery to table t.
-func (c *Checks) ReasonsToHold(r *receipt.Receipt, t *schema.Table) (reasons []string) {
-	switch {
-	case c.HoldWarnings:
-		for _, warning := range r.Warnings {
-			reasons = append(reasons, r.WithoutCells(warning)) // more people see the reason than the file's lines
-		}
-	case c.OnBreach == "hold":
-		for _, d := range r.Breaches() {
-			// These two checks are newer than on_breach=hold, and must not hold files that used to load.
-			onlyWarns := d.Check == scaleCheck || d.Check == zerosCheck && !t.Protected
-			if !onlyWarns {
-				reasons = append(reasons, d.Text)
-			}
-		}
+// declared returns what a steward has chosen. A former default counts as a choice only if the steward has had the table
+// hold files for it, as opposed to a table that only warned, or that got its checks from a sample's set-up.
+func (s *storedChecks) declared() Checks {
+	c := s.Checks
+	if s.OnBreach == "" || s.OnBreach == "hold" && !s.HoldWarnings {
+		return c
 	}
-	return reasons
+	if c.RowsChange != nil && *c.RowsChange == 0.5 {
+		c.RowsChange = nil
+	}
+	if c.NullsChange == 0.2 {
+		c.NullsChange = 0
+	}
+	c.NewCodes, c.Ranges = false, false
+	return c
+}
+
+// Of returns the checks that a steward has declared for a table. own is false if there are none.
+func Of(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err error) {
+	var stored storedChecks
+	doc, _ := snap.Document(ChecksKind, table, "")
+	if err := storedjson.Decode(doc.Body, &stored, "the table's checks"); err != nil {
+		return Checks{}, true, errs.As(err).WithHint("have a steward set the table's checks again")
+	}
+	c = stored.declared()
+	return c, c != Checks{}, nil
 }

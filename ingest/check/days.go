@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/calendar"
 )
@@ -45,11 +46,11 @@ func (f *File) warnOfMissingDays(r *receipt.Receipt, column string) {
 	switch {
 	case len(usual) == 0 && r.Accepted < int64(max(2*days.Len(), 50)): // too few rows to expect some every day
 	case first+gap == length && chance < 2e-3:
-		r.Warn("the month ends early: column %q has no day after %s; check that the export covers the whole month",
-			column, date(first-1))
+		r.Find(finding.HalfMonth, "the month ends early: column %q has no day after %s; check that the export covers "+
+			"the whole month", column, date(first-1))
 	case f.Rolling: // it may begin in the middle of the month
 	case len(usual) > 0 && gap >= 7 && chance < 2e-4:
-		r.Warn("column %q has no day from %s to %s, unlike in the source's other months; check that the export "+
-			"covers the whole month", column, date(first), date(first+gap-1))
+		r.Find(finding.HalfMonth, "column %q has no day from %s to %s, unlike in the source's other months; check "+
+			"that the export covers the whole month", column, date(first), date(first+gap-1))
 	}
 }

@@ -2,49 +2,52 @@ package check
 
 import (
 	"context"
-	"slices"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
 )
 
-// If a file has its patients under the heading of the tests, every reader sees their numbers, and no erasure finds
-// them. A source's first file has no past that would show it.
-
-const exchangedFinding = "patients and tests exchanged"
+// If a file has its patients under another heading, such as that of the tests or the units, every reader sees their
+// numbers, and no erasure finds them. A source's first file has no past that would show it.
 
 // maxOtherSources is how many of the table's other sources a first file is compared with.
 const maxOtherSources = 5
 
-// warnOfExchange warns if the patients of a file behave like tests. It quotes no cell, neither of this file nor of
-// another source.
-func (f *File) warnOfExchange(ctx context.Context, r *receipt.Receipt) {
+// FindExposed returns the ID of a column that seems to have the patients' numbers although readers get it, or 0. Its
+// finding quotes no cell, neither of this file nor of another source.
+func (f *File) FindExposed(ctx context.Context, r *receipt.Receipt) (column uint32) {
 	roles := f.Roles
-	if roles.patient < 0 || roles.test < 0 || roles.patient == roles.test {
-		return
+	if roles == nil || roles.patient < 0 {
+		return 0
+	}
+	ordinal, reason := f.exposedColumn(ctx, r.Source)
+	if ordinal < 0 {
+		return 0
 	}
 
-	var reason string
-	switch {
-	case roles.pairs.unitFollowsPatient():
-		reason = "the unit depends on the patient, and not on the test"
-	case f.IsFirst && roles.pairs.patientsAreAmong(f.testsOfOtherSources(ctx, r.Source)):
-		reason = "most of its patients are known to the table as tests"
-	default:
-		return
+	c, fault := f.Table.Columns[ordinal], "patients and tests exchanged"
+	if ordinal != roles.test {
+		fault = "patients in " + c.Name
 	}
-	if !f.Approvals.Cover(exchangedFinding) {
-		// It comes first, because the reason for holding a file is cut short.
-		r.Warn("columns %q and %q seem to be exchanged: %s; if so, decline this file, which would show patients' "+
-			"numbers to every reader", f.Table.Columns[roles.patient].Name, f.Table.Columns[roles.test].Name, reason)
-		last := len(r.Warnings) - 1
-		r.Warnings = slices.Concat(r.Warnings[last:], r.Warnings[:last])
+	if f.Approvals.Cover(fault) {
+		return 0
 	}
+	r.Find(finding.ExchangedIdentifiers, "column %q seems to have the patients of column %q: %s; if so, decline this "+
+		"file, which would show their numbers to every reader", c.Name, f.Table.Columns[roles.patient].Name, reason)
+	return c.ID
 }
 
-// SeemsExchanged reports whether WarnOfRoles has found that the test column may hold patients, in this file or in
-// another month of its rolling export.
-func (f *File) SeemsExchanged() bool {
-	return slices.Contains(f.Approvals.Asked, approvalKey(exchangedFinding))
+// exposedColumn returns -1 if the patients seem to be in their own column only.
+func (f *File) exposedColumn(ctx context.Context, source string) (ordinal int, reason string) {
+	roles := f.Roles
+	hasTests := roles.test >= 0 && roles.test != roles.patient
+	switch {
+	case hasTests && roles.pairs.unitFollowsPatient():
+		return roles.test, "the unit depends on the patient, and not on the test"
+	case hasTests && f.IsFirst && roles.pairs.patientsAreAmong(f.testsOfOtherSources(ctx, source)):
+		return roles.test, "most of the file's patients are known to the table as tests"
+	}
+	return roles.likeliestPatients()
 }
 
 // unitFollowsPatient needs no other source, and so also works for one with test codes of its own.

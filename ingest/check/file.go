@@ -1,8 +1,6 @@
 package check
 
 import (
-	"cmp"
-	"context"
 	"log/slog"
 	"time"
 
@@ -10,7 +8,6 @@ import (
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,7 +17,6 @@ type File struct {
 	Period string
 	SHA256 schema.Digest
 	Totals *sink.Totals
-	Sample *Sample
 	Roles  *Roles
 	Tests  *drift.Summary // nil if the table declares no tests
 	Zone   *time.Location // in which the file's times were read
@@ -45,46 +41,3 @@ type File struct {
 
 // MaxPeriodsBack is how many earlier periods a comparison looks at.
 const MaxPeriodsBack = 12
-
-// maxDifferences bounds the warnings of a comparison, and its differences of whole columns.
-const maxDifferences = 100
-
-// Compare compares the file, whose receipt is r, with its source's other periods. It returns nil if there are none. A
-// period that cannot be read causes a warning on r.
-func (f *File) Compare(ctx context.Context, checks Checks, r *receipt.Receipt) *receipt.Comparison {
-	var comparison *receipt.Comparison
-	if prev := f.baseline(r, checks); prev != nil {
-		var err error
-		if comparison, err = f.compareColumns(ctx, checks, prev, r); err != nil {
-			f.Logger.Warn("cannot compare delivery with the previous period",
-				"delivery", r.DeliveryID, "with", prev.id(), "error", err)
-			r.Warn("the delivery was not compared with the previous period, whose receipt could not be read")
-		}
-	}
-
-	ofTests, nearest := f.compareTests(ctx, checks, r)
-	comparison = cmp.Or(comparison, nearest)
-	if comparison != nil {
-		comparison.Differences = append(append([]receipt.Difference{}, ofTests...), comparison.Differences...)
-	}
-	return comparison
-}
-
-// WarnOfDifferences repeats the differences of a receipt's Comparison among its warnings.
-func WarnOfDifferences(r *receipt.Receipt) {
-	if r.Comparison == nil {
-		return
-	}
-
-	all := r.Comparison.Differences
-	for _, d := range all[:min(len(all), maxDifferences)] {
-		if d.Test != "" && d.Period == "" {
-			r.Warn("%s", d.Text)
-		} else {
-			r.Warn("%s (compared with period %s)", d.Text, cmp.Or(d.Period, r.Comparison.Period))
-		}
-	}
-	if more := len(all) - maxDifferences; more > 0 {
-		r.Warn("the receipt's comparison lists %s", plural.Count(more, "further difference"))
-	}
-}

@@ -111,7 +111,7 @@ func (f *File) WarnOfLosses(ctx context.Context, checks Checks, old []*catalog.D
 	r.Losses = losses
 
 	advice := "; to add rows instead, send only the new ones with mode=append"
-	if !checks.Holds() && !r.Rehearsal {
+	if !r.Rehearsal {
 		advice = fmt.Sprintf("; to get the earlier rows back, run: assay delivery revert %s%s", r.DeliveryID, advice)
 	}
 	for i, d := range losses {

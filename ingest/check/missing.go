@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
-	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -19,14 +19,14 @@ type required struct {
 	missing rowSet
 }
 
-// requiredColumns omits the columns that the file lacks, since those have a warning of their own.
+// requiredColumns omits a test that the file lacks, since such a file is never approved for good.
 func (r *Roles) requiredColumns(fields []int) (all []*required) {
 	for _, c := range []*required{
 		{ordinal: r.patient, effect: "no opt-out or erasure can reach a row without a patient"},
 		{ordinal: r.test, effect: "a result without a test cannot be mapped or compared"},
 		{ordinal: r.time, effect: "no condition on the time finds a result without one"},
 	} {
-		if c.ordinal >= 0 && fields[c.ordinal] >= 0 {
+		if c.ordinal >= 0 && (fields[c.ordinal] >= 0 || c.ordinal != r.test) {
 			all = append(all, c)
 		}
 	}
@@ -88,26 +88,32 @@ func (f *File) warnOfMissing(r *receipt.Receipt) {
 		hasOwnWarning := c.ordinal == roles.patients().ordinal && f.lacksAllPatients(roles.patients()) ||
 			c.ordinal == roles.test && nulls > 0 && roles.cells.emptied.Count >= missing.Count
 		if !hasOwnWarning {
-			f.warnOfShare(r, "empty "+name, missing.Count, "column %q is empty in %s; %s",
+			f.findShare(r, finding.MissingIdentifiers, "empty "+name, missing.Count, "column %q is empty in %s; %s",
 				name, missing.describe(), c.effect)
 		}
 	}
 	if roles.time >= 0 {
-		f.warnOfShare(r, "ancient", roles.ancient.Count, "column %q has a time before 1901 in %s; it probably stands "+
-			"for a missing time", f.Table.Columns[roles.time].Name, roles.ancient.describe())
+		f.findShare(r, finding.MisreadDate, "ancient", roles.ancient.Count, "column %q has a time before 1901 in %s; "+
+			"it probably stands for a missing time", f.Table.Columns[roles.time].Name, roles.ancient.describe())
 	}
+}
+
+// IsMisplaced reports whether too many dates lie outside a file's period. A laboratory that exports by the day of its
+// report has the samples of a few days before, but not a fifth of them.
+func IsMisplaced(outside, dated int64) bool {
+	return 5*outside > dated && (outside > 2 || outside == dated)
 }
 
 // warnOfTimesOutside checks the period against the table's own time. The load has judged the date column that fits
 // best, which may be another.
 func (f *File) warnOfTimesOutside(r *receipt.Receipt, column string) {
 	best := r.Outside
-	if best == nil || best.Column == column || !slots.IsTolerated(best.Rows, best.Dated) {
+	if best == nil || best.Column == column || IsMisplaced(best.Rows, best.Dated) {
 		return
 	}
-	if outside, dated := f.Totals.Dates.OutsideIn(column); !slots.IsTolerated(outside, dated) {
-		f.warnOfShare(r, "outside "+column, outside, "column %q, the time of the results, lies outside the period in "+
-			"%d of %s, although column %q fits; check that the right one is the table's time",
+	if outside, dated := f.Totals.Dates.OutsideIn(column); IsMisplaced(outside, dated) {
+		f.findShare(r, finding.MisplacedMonth, "outside "+column, outside, "column %q, the time of the results, lies "+
+			"outside the period in %d of %s, although column %q fits; check that the right one is the table's time",
 			column, outside, plural.Count(dated, "row"), best.Column)
 	}
 }

@@ -84,10 +84,20 @@ func (v *valueUnits) rowsAmong(values map[string]bool) (n int) {
 	return n
 }
 
-// rowsPerPatient returns how many rows a patient has on average, or 1 if that is unknown.
+// rowsPerPatient returns how many rows the patient of an average row has, or 1 if that is unknown. Unlike the plain
+// mean, it grows when a few patients bring most rows.
 func (r *Roles) rowsPerPatient() float64 {
 	if r == nil || len(r.pairs.patients.values) == 0 {
 		return 1
 	}
-	return float64(r.pairs.rows) / float64(len(r.pairs.patients.values))
+	squares := 0
+	for _, patient := range r.pairs.patients.values {
+		squares += patient.rows * patient.rows
+	}
+	return float64(squares) / float64(r.pairs.rows)
+}
+
+// hasFewPatients is false if the number of patients is unknown.
+func (r *Roles) hasFewPatients() bool {
+	return r != nil && r.patient >= 0 && len(r.pairs.patients.values) < manyCodes
 }

@@ -1,8 +1,10 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
@@ -12,8 +14,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// pastPeriod is an earlier period of a source. Its first file stands for it, since amendments and appended files come
-// after that. The file is either stored or rehearsed.
+// pastPeriod is an earlier period of a source. Its largest file stands for it, and not a correction or a
+// supplement. The file is either stored or rehearsed.
 type pastPeriod struct {
 	name      string
 	rows      int64 // of all its files
@@ -28,7 +30,8 @@ func storedPeriod(slot []*catalog.Delivery) *pastPeriod {
 	if len(slot) == 0 {
 		return nil
 	}
-	return &pastPeriod{name: slot[0].Period, rows: stored.AcceptedRows(slot), stored: slot[0]}
+	largest := slices.MaxFunc(slot, func(a, b *catalog.Delivery) int { return cmp.Compare(a.Accepted, b.Accepted) })
+	return &pastPeriod{name: largest.Period, rows: stored.AcceptedRows(slot), stored: largest}
 }
 
 func (p *pastPeriod) id() schema.ID {
@@ -106,14 +109,14 @@ func (f *File) receiptsBefore(
 }
 
 // baseline returns the period to compare with, or nil. Normally only a file that replaces a calendar period has one. A
-// sender who needs somebody else's approval cannot avoid the comparison by appending, or by naming no such period.
+// sender who needs somebody else's approval cannot avoid declared checks by appending, or by naming no period.
 func (f *File) baseline(r *receipt.Receipt, checks Checks) *pastPeriod {
 	table := f.Table
 	if f.Corrects {
 		return nil
 	}
 
-	supervised := checks.Holds() && !f.MayApprove
+	supervised := checks.areDeclared() && !f.MayApprove
 	isFirst := len(f.Snapshot.Slot(table.ID, r.Source, r.Period)) == 0
 	switch _, dated := calendar.Parse(r.Period); {
 	case dated && (supervised || f.Replaces || f.Rolling && isFirst):
@@ -142,5 +145,5 @@ func latestOf(snap *catalog.Snapshot, table uint32, source string) *pastPeriod {
 	if past := storedPeriod(snap.Slot(table, source, latest.Period)); past != nil {
 		return past
 	}
-	return &pastPeriod{name: latest.Period, stored: latest}
+	return &pastPeriod{name: latest.Period, rows: latest.Accepted, stored: latest}
 }

@@ -1,7 +1,6 @@
 package check
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
@@ -41,6 +41,8 @@ type Roles struct {
 	pairs       pairs
 	identifiers []*identifiers
 	cells       cellChecks
+	lookalikes  []*lookalike
+	repeated    *lineCounts // nil if a key makes repeated lines count once
 }
 
 // rowSet counts some rows, and has the lines of the first few.
@@ -71,7 +73,7 @@ func (s *rowSet) addRow(row int64, lines *lineIndex) {
 
 func (s *rowSet) describe() string { return describeRows(s.Count, s.Lines) }
 
-// RoleColumns names the columns of a table's measure. All are empty if it has only a subject or a key.
+// RoleColumns names the columns of a table's measure. All are empty if it has none.
 type RoleColumns struct {
 	Test    string
 	Name    string
@@ -82,10 +84,11 @@ type RoleColumns struct {
 	RefHigh string
 }
 
-// RoleColumnsOf returns nil if the table has no measure, subject or key.
-func RoleColumnsOf(snap *catalog.Snapshot, t *schema.Table) *RoleColumns {
+// RoleColumnsOf returns nil if nothing suggests that a file has results: its table has no measure, subject or key, and
+// it comes from no source.
+func RoleColumnsOf(snap *catalog.Snapshot, t *schema.Table, source string) *RoleColumns {
 	m, hasMeasure := measure.Of(snap, t)
-	if t.Reference || !hasMeasure && !t.HasSubject() && !t.HasKey() {
+	if t.Reference || !hasMeasure && !t.HasSubject() && !t.HasKey() && source == "" {
 		return nil
 	}
 	return &RoleColumns{
@@ -123,8 +126,11 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 			r.identifiers = append(r.identifiers, newIdentifiers(i, c.Name, isPatient, &r.lines))
 		}
 	}
-	if r.test >= 0 && r.value >= 0 {
-		r.cells = r.newCellChecks(file, fields)
+	r.cells = r.newCellChecks(file, fields)
+	r.lookalikes = r.newLookalikes(fields)
+	isKeyed := t.HasKey() && !slices.ContainsFunc(t.KeyOrdinals(), func(at int) bool { return fields[at] < 0 })
+	if !isKeyed && file.Wide == nil {
+		r.repeated = &lineCounts{}
 	}
 	return r
 }
@@ -137,6 +143,7 @@ func (r *Roles) Add(ch *csvscan.Chunk, converted *convert.Result) {
 	b := converted.Batch
 	r.lines.add(ch, converted, r.rows)
 	r.cells.add(ch)
+	r.repeated.add(ch)
 	if r.low >= 0 && r.high >= 0 {
 		r.addLimits(b)
 	}
@@ -155,6 +162,7 @@ func (r *Roles) Add(ch *csvscan.Chunk, converted *convert.Result) {
 	}
 	r.addMissing(converted)
 	r.addPairs(b)
+	r.addLookalikes(b)
 	for _, ids := range r.identifiers {
 		ids.add(b.Cols[ids.ordinal], b.Len, r.rows)
 	}
@@ -181,6 +189,13 @@ func (r *Roles) addLimits(b *batch.Batch) {
 	}
 }
 
+func approximate(v *batch.Vector, row int) float64 {
+	if v.Type.Kind == schema.Double {
+		return v.Float64(row)
+	}
+	return v.Value(row).Wide().ScaledFloat64(int(v.Type.Scale))
+}
+
 // LimitsAreSwapped reports whether the lower limit is above the upper one in most rows.
 func (r *Roles) LimitsAreSwapped() bool { return r != nil && 2*r.inverted.Count > r.ranges }
 
@@ -194,8 +209,8 @@ func (r *Roles) Describe(count int64, first []int64) string {
 }
 
 // WarnOfRoles adds what the Roles have found to the file's receipt, and what later files are compared with to its
-// record. It must follow Compare.
-func (f *File) WarnOfRoles(ctx context.Context, checks Checks, r *receipt.Receipt) {
+// record.
+func (f *File) WarnOfRoles(r *receipt.Receipt) {
 	roles := f.Roles
 	if roles == nil {
 		return
@@ -205,27 +220,23 @@ func (f *File) WarnOfRoles(ctx context.Context, checks Checks, r *receipt.Receip
 	// A laboratory may write 40 to 0 for a range without an end. Swapped columns are never a habit.
 	mayBeHabit := !roles.LimitsAreSwapped() && len(roles.invertedRanges) < maxSubjects
 	if !mayBeHabit || !f.Approvals.Cover(slices.Sorted(maps.Keys(roles.invertedRanges))...) {
-		r.Warn("the lower limit in column %q is above the upper limit in column %q in %s; check whether the two "+
-			"are swapped", name(roles.low), name(roles.high), roles.inverted.describe())
+		r.Find(finding.MisreadNumber, "the lower limit in column %q is above the upper limit in column %q in %s; "+
+			"check whether the two are swapped", name(roles.low), name(roles.high), roles.inverted.describe())
 	}
 	if roles.time >= 0 {
-		f.warnOfShare(r, "future", roles.future.Count, "column %q has a time in the future in %s; check the year, "+
-			"and the order of day and month", name(roles.time), roles.future.describe())
+		f.findShare(r, finding.MisreadDate, "future", roles.future.Count, "column %q has a time in the future in %s; "+
+			"check the year, and the order of day and month", name(roles.time), roles.future.describe())
 	}
 	for _, ids := range roles.identifiers {
 		f.warnOfIdentifiers(r, ids)
 	}
 	f.warnOfCells(r)
+	f.warnOfMissing(r)
 	if roles.time >= 0 {
 		f.warnOfMissingDays(r, name(roles.time))
+		f.warnOfTimesOutside(r, name(roles.time))
 	}
-
-	// These findings may be a source's habit. Without approvals, nothing would ever end their warnings.
-	if checks.HoldWarnings {
-		f.warnOfExchange(ctx, r)
-		f.warnOfMissing(r)
-		if roles.time >= 0 {
-			f.warnOfTimesOutside(r, name(roles.time))
-		}
+	if roles.repeated.areDoubled() {
+		r.Find(finding.DoubledMonth, "the file seems to have each line twice, and both would count")
 	}
 }

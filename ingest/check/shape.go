@@ -7,9 +7,9 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/batch"
@@ -19,7 +19,8 @@ import (
 // Identifiers are text, and text takes anything. A spreadsheet turns the patient 004400 into 4400, 4400.0 or 4.4E+03,
 // who is somebody else to counts, keys, opt-outs and erasures.
 
-const zerosCheck = "zeros"
+// manyCodes is the number of values from which a column shows its habits.
+const manyCodes = 20
 
 // identifiers describes the cells of the subject column, or of a column of the key.
 type identifiers struct {
@@ -143,9 +144,6 @@ func (ids *identifiers) paddedTo() int {
 	return 0
 }
 
-// PaddedTo returns the number of digits to which leading zeros fill all patient numbers, or 0.
-func (r *Roles) PaddedTo() int { return r.patients().paddedTo() }
-
 func (r *Roles) patients() *identifiers {
 	for i := 0; r != nil && i < len(r.identifiers); i++ {
 		if r.identifiers[i].isPatient {
@@ -156,19 +154,6 @@ func (r *Roles) patients() *identifiers {
 }
 
 const exportAgain = "export the file again, and do not save it from a spreadsheet"
-
-// lostZeros is the one change of shape that is also a breach, and that the receipts of release 0.4 can show.
-func (c *comparer) lostZeros(column string) {
-	was := cmp.Or(c.before.Record, &receipt.StoredRecord{}).PaddedTo
-	now := c.roles.patients()
-	if now.Zeros == 0 && 0 < now.Shortest && now.Shortest < was {
-		c.add(receipt.Difference{
-			Check: zerosCheck, Column: column, Before: strconv.Itoa(was), Now: strconv.Itoa(now.Shortest),
-			Text: fmt.Sprintf("the numbers in column %q had %d digits and have lost their leading zeros, so they "+
-				"name other patients; %s", column, was, exportAgain),
-		})
-	}
-}
 
 // shape returns what later files are compared with. The source's earlier patterns stay known.
 func (ids *identifiers) shape(before receipt.Shape) receipt.Shape {
@@ -232,25 +217,25 @@ func (f *File) warnOfIdentifiers(r *receipt.Receipt, ids *identifiers) {
 		noun = "patient"
 	}
 	if f.lacksAllPatients(ids) {
-		r.Warn("column %q is empty in every row, so no opt-out or erasure can reach these rows", ids.column)
+		r.Find(finding.MissingIdentifiers, "column %q is empty in every row, so no opt-out or erasure can reach "+
+			"these rows", ids.column)
 	}
-	f.warnOfShare(r, "placeholder in "+ids.column, ids.Placeholders.Count,
+	f.findShare(r, finding.MissingIdentifiers, "placeholder in "+ids.column, ids.Placeholders.Count,
 		"column %q has a placeholder such as NULL or NA in %s, and each such word counts as one %s",
 		ids.column, ids.Placeholders.describe(), noun)
 	if f.IsNews("exponent in "+ids.column, ids.Exponents.Count) {
-		r.Warn("column %q has identifiers with an exponent, like 1.23457E+11, in %s, so digits are lost and "+
-			"different %ss become one; %s", ids.column, ids.Exponents.describe(), noun, exportAgain)
+		r.Find(finding.DamagedIdentifiers, "column %q has identifiers with an exponent, like 1.23457E+11, in %s, so "+
+			"digits are lost and different %ss become one; %s", ids.column, ids.Exponents.describe(), noun, exportAgain)
 	}
 
 	before := f.Record.Shapes[ids.column]
-	isBreach := func(d receipt.Difference) bool { return d.Check == zerosCheck && d.Column == ids.column }
 	switch change := ids.changeFrom(before); {
 	case ids.Fractions.Count > 0 && !f.Approvals.Cover("fraction in "+ids.column):
-		r.Warn("column %q has identifiers that end in .0 in %s, which name other %ss than the digits alone; %s",
-			ids.column, ids.Fractions.describe(), noun, exportAgain)
-	case change != "" && !slices.ContainsFunc(r.Breaches(), isBreach) && f.IsNews(ids.column+change, 1):
-		r.Warn("the identifiers in column %q %s, so a known %s counts twice; unless the source has changed its "+
-			"numbers, %s", ids.column, change, noun, exportAgain)
+		r.Find(finding.DamagedIdentifiers, "column %q has identifiers that end in .0 in %s, which name other %ss "+
+			"than the digits alone; %s", ids.column, ids.Fractions.describe(), noun, exportAgain)
+	case change != "" && f.IsNews(ids.column+change, 1):
+		r.Find(finding.DamagedIdentifiers, "the identifiers in column %q %s, so a known %s counts twice; unless the "+
+			"source has changed its numbers, %s", ids.column, change, noun, exportAgain)
 	}
 
 	if r.Record != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
 )
 
@@ -22,8 +23,8 @@ func (s Share) Covers(other Share) bool {
 
 // shares returns what has been approved of a finding. A share is stored among the hashes, as in "k3x9:25/200". Release
 // 0.5 takes that for one more hash, and passes it on.
-func (a *Approvals) shares(finding string) (all []Share) {
-	prefix := approvalKey(finding) + ":"
+func (a *Approvals) shares(fault string) (all []Share) {
+	prefix := approvalKey(fault) + ":"
 	for _, entry := range a.Given {
 		if text, found := strings.CutPrefix(entry, prefix); found {
 			var s Share
@@ -36,25 +37,25 @@ func (a *Approvals) shares(finding string) (all []Share) {
 }
 
 // HasShare reports whether any share of a finding has been approved.
-func (a *Approvals) HasShare(finding string) bool { return len(a.shares(finding)) > 0 }
+func (a *Approvals) HasShare(fault string) bool { return len(a.shares(fault)) > 0 }
 
 // CoverShare reports whether about this share of a finding has been approved, and otherwise asks for it. A covered file
 // does not raise the approved share, so a fault cannot grow unseen from month to month.
-func (a *Approvals) CoverShare(finding string, now Share) bool {
-	if slices.ContainsFunc(a.shares(finding), func(approved Share) bool { return approved.Covers(now) }) {
+func (a *Approvals) CoverShare(fault string, now Share) bool {
+	if slices.ContainsFunc(a.shares(fault), func(approved Share) bool { return approved.Covers(now) }) {
 		return true
 	}
-	a.ask(fmt.Sprintf("%s:%d/%d", approvalKey(finding), now.Count, now.Rows))
+	a.ask(fmt.Sprintf("%s:%d/%d", approvalKey(fault), now.Count, now.Rows))
 	return false
 }
 
-// warnOfShare warns of a fault in some rows. It makes a note instead if a steward has approved about as many.
-func (f *File) warnOfShare(r *receipt.Receipt, fault string, rows int64, format string, args ...any) {
+// findShare reports a fault in some rows. It makes a note instead if a steward has approved about as many.
+func (f *File) findShare(r *receipt.Receipt, kind finding.Kind, fault string, rows int64, format string, args ...any) {
 	switch {
 	case !f.IsNews(fault, rows):
 	case f.Approvals.CoverShare(fault, Share{Count: rows, Rows: f.Totals.Rows}):
 		r.Notes = append(r.Notes, fmt.Sprintf(format, args...))
 	default:
-		r.Warn(format, args...)
+		r.Find(kind, format, args...)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/drift"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
@@ -27,7 +28,7 @@ const (
 // compareTests compares each test of the file with the nearest period of its source that has the test. It also returns
 // the nearest period of all, as a Comparison without differences.
 func (f *File) compareTests(
-	ctx context.Context, checks Checks, r *receipt.Receipt,
+	ctx context.Context, r *receipt.Receipt,
 ) (found []receipt.Difference, nearest *receipt.Comparison) {
 	if f.Tests == nil {
 		return nil, nil
@@ -38,7 +39,7 @@ func (f *File) compareTests(
 
 	past := &pastTests{receipts: f.Receipts, snap: f.Snapshot, columns: f.Tests.Columns}
 	periods := f.otherPeriods(r)
-	judge := drift.NewJudge(f.Tests, checks.Holds() || slices.ContainsFunc(periods, f.isMarkedSeen))
+	judge := drift.NewJudge(f.Tests)
 	if len(periods) > 0 {
 		nearest = &receipt.Comparison{
 			Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: stored.AcceptedRows(periods[0]),
@@ -61,22 +62,19 @@ func (f *File) compareTests(
 		judge.Compare(deliveries[0].Period, summaries)
 	}
 
-	for _, finding := range judge.Findings() {
-		if finding.NewUnit() { // a rare unit may return after more periods than are compared
-			f.Approvals.Cover(fmt.Sprintf("unit %q", finding.Before.Key))
-			if f.Approvals.Cover(fmt.Sprintf("unit %q", finding.Now.Key)) {
+	for _, change := range judge.Changes() {
+		if change.NewUnit() { // a rare unit may return after more periods than are compared
+			f.Approvals.Cover(fmt.Sprintf("unit %q", change.Before.Key))
+			if f.Approvals.Cover(fmt.Sprintf("unit %q", change.Now.Key)) {
 				continue
 			}
 		}
-		found = append(found, describeFinding(finding, f.Table, f.Tests.Columns))
+		found = append(found, f.describeChange(change))
+	}
+	if fresh := judge.NewTests(); len(fresh) > 0 {
+		found = append(found, f.describeNewTests(ctx, r, fresh))
 	}
 	return found, nearest
-}
-
-// isMarkedSeen reports whether a steward has accepted the breaches of a period's first file.
-func (f *File) isMarkedSeen(period []*catalog.Delivery) bool {
-	seen, err := receipt.SeenOf(f.Snapshot, period[0])
-	return err == nil && seen != nil
 }
 
 // otherPeriods groups the source's live deliveries by period, except for the deliveries that the file replaces. The
@@ -179,22 +177,27 @@ func (p *pastTests) scan(ctx context.Context, d *catalog.Delivery) (*drift.Summa
 	return profile.Summary(), nil
 }
 
-func describeFinding(f drift.Finding, t *schema.Table, columns drift.Columns) receipt.Difference {
-	d := receipt.Difference{Test: f.Now.Test, Period: f.Period}
-	if f.NewUnit() {
-		d.Check = "unit"
+// describeChange leaves the Kind empty for a median that a few patients could have moved.
+func (f *File) describeChange(c drift.Change) receipt.Difference {
+	t, columns := f.Table, f.Tests.Columns
+	d := receipt.Difference{Test: c.Now.Test, Period: c.Period}
+	if c.NewUnit() {
+		d.Kind, d.Check = finding.ChangedUnit, "unit"
 		d.Column = t.Columns[t.ColumnByID(columns.Unit)].Name
-		d.Before, d.Now = f.Before.Unit, f.Now.Unit
+		d.Before, d.Now = c.Before.Unit, c.Now.Unit
 		d.Text = fmt.Sprintf("test %q has %s, and had %s before", d.Test, unitInWords(d.Now), unitInWords(d.Before))
 		return d
 	}
 
+	if c.SuggestsUnit(f.Roles.hasFewPatients()) {
+		d.Kind = finding.ChangedUnit
+	}
 	d.Check = "median"
 	d.Column = t.Columns[t.ColumnByID(columns.Value)].Name
-	d.Before, d.Now = fourDigits(f.Before.Quartiles[1]), fourDigits(f.Now.Quartiles[1])
+	d.Before, d.Now = fourDigits(c.Before.Quartiles[1]), fourDigits(c.Now.Quartiles[1])
 	d.Text = fmt.Sprintf("test %q has a median of %s, and had %s before", d.Test, d.Now, d.Before)
-	if f.Now.Unit != "" {
-		d.Text += fmt.Sprintf(", though its unit is still %q", f.Now.Unit)
+	if c.Now.Unit != "" {
+		d.Text += fmt.Sprintf(", though its unit is still %q", c.Now.Unit)
 	}
 	return d
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -79,6 +80,8 @@ type Note struct {
 	Warn    bool   // the sender should read it
 	Weight  Weight // if so, in which part of the receipt
 	Assumed bool   // the column's own cells do not prove it
+
+	Finding finding.Kind // if the cells may have been misread
 }
 
 // Weight says whether a remark is a note or a warning.
@@ -197,6 +200,9 @@ func (d *decider) warn(what, value string, line int64, format string, args ...an
 
 // weigh sets the weight of the latest note.
 func (d *decider) weigh(w Weight) { d.out.Notes[len(d.out.Notes)-1].Weight = w }
+
+// doubt makes a finding of the latest note.
+func (d *decider) doubt(kind finding.Kind) { d.out.Notes[len(d.out.Notes)-1].Finding = kind }
 
 // routineIfExisting makes a note of the latest remark, unless it explains a column that this file creates.
 func (d *decider) routineIfExisting() {

@@ -3,6 +3,7 @@ package convert
 import (
 	"cmp"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/timefmt"
 )
@@ -54,6 +55,8 @@ func (d *decider) decideDates() {
 					d.askOrder(order.doubt, layout)
 				} else if d.target.Declared && hint == LooksDate {
 					d.askPeriod(layout)
+				} else if d.isNew() && hint == LooksDate && isException(e.words(), e.dates().Count) {
+					d.askOfNewDates(layout)
 				}
 				d.unreadable(hint, e.inLayout(layout).Line)
 				return
@@ -89,7 +92,7 @@ func (d *decider) decideDates() {
 			Assumed: order.assumed,
 		}
 		if order.assumed && d.target.Unconfirmed && layout != dottedLayout {
-			note.Weight = Unusual
+			note.Weight, note.Finding = Unusual, finding.MisreadDate
 		}
 		if own := e.orderProof(layout); !order.assumed && !own.contradicted && !own.weak &&
 			!few(e.inLayout(layout).Count, e.count(classISODate)) {

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"regexp"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -122,6 +123,9 @@ func (d *decider) decideNumbers() {
 		d.warn("cells", "negative", minus.Line,
 			"has %s with a trailing or typographic minus sign (first in line %d), read as negative",
 			plural.Count(minus.Count, "number"), minus.Line)
+		if !d.isNew() {
+			d.doubt(finding.MisreadNumber) // it may be the dash of a range
+		}
 	}
 	d.warnTruncated()
 }

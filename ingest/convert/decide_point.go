@@ -3,6 +3,7 @@ package convert
 import (
 	"cmp"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -204,7 +205,7 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 		note.Warn, note.Line = true, cmp.Or(point.line, grouped.Line)
 		why := cmp.Or(point.why, provenBy(n.point, grouped.Line).why)
 		if d.out.Thousands != nil {
-			note.Weight = Serious
+			note.Weight, note.Finding = Serious, finding.MisreadNumber
 			why += d.out.Thousands.warning()
 		}
 		d.note(note, "was read with %s, %s", form, why)
@@ -226,6 +227,9 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 			d.target.Type.IsInteger() || d.target.Prior.Point == ','
 		d.note(note, "is ambiguous: the point (line %d) was read as the decimal separator, but may separate "+
 			"thousands; declare decimal=. or thousands=.", note.Line)
+		if d.target.Type.IsInteger() || d.target.Prior.Point == ',' { // the column has had no such fractions
+			d.doubt(finding.MisreadNumber)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -94,8 +95,14 @@ func (d *decider) keepOddCells(odd oddCells) {
 	case d.rules.NoThousands && (d.e.Hint == LooksGrouped || d.e.Hint == LooksComma):
 		d.out.Notes[len(d.out.Notes)-1].Why += "; if these are numbers with thousands marks, declare thousands="
 		d.weigh(Serious)
+		d.doubt(finding.MisreadNumber)
 	case !d.isNew(): // worded otherwise, so that the source's usual words do not excuse it
 		d.out.Notes[len(d.out.Notes)-1].Why += ", although some resemble values"
+		if odd.noun == "date" {
+			d.doubt(finding.MisreadDate)
+		} else {
+			d.doubt(finding.MisreadNumber)
+		}
 	}
 	if d.missesFlags() {
 		d.out.Notes[len(d.out.Notes)-1].Why += flagAdvice

@@ -21,7 +21,7 @@ type Question struct {
 	Witnessed *timefmt.Pattern
 	// Optional says that the decision stands unless the period answers.
 	Optional bool
-	// ForPeriod says that the cells are unreadable unless the period answers, which needs no question to a person.
+	// ForPeriod says that the cells are unreadable without an answer, and that no reading has any evidence.
 	ForPeriod bool
 
 	// ShortYears says that the cells are dates with two-digit years.
@@ -81,6 +81,18 @@ func (d *decider) askPeriod(layout int) {
 	if bits.OnesCount16(days) > 1 {
 		q.Witnessed = dateLayouts[layout][order]
 	}
+}
+
+// askOfNewDates asks about a new column in which no date proves the order. As text, it would sort and compare wrongly.
+func (d *decider) askOfNewDates(layout int) {
+	if d.e.TwoWay.Cell == "" {
+		return
+	}
+	if d.askPeriod(layout); d.out.Question == nil {
+		d.askOrder("", layout)
+	}
+	q := d.out.Question
+	q.Why, q.Optional, q.ForPeriod = "has dates that do not show whether the day or the month comes first", false, true
 }
 
 func (e *Evidence) addDateParts(cell []byte) {

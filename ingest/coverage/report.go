@@ -28,7 +28,7 @@ const (
 	Rejects    = "with_rejects" // live deliveries have uncorrected rejects
 	Superseded = "superseded"   // an earlier delivery was replaced
 	Unexpected = "unexpected"   // not covered by the expectation
-	Unusual    = "unusual"      // a live delivery breaches the table's checks
+	Unusual    = "unusual"      // a live delivery was approved despite a finding
 	Held       = "held"         // another delivery awaits approval
 )
 
@@ -231,11 +231,11 @@ func totalsBySlot(snap *catalog.Snapshot, table uint32, selects func(source stri
 	return have
 }
 
-// BreachFile is the side file of a delivery that breaches its table's checks. It names them. The catalog lists a
-// delivery's files, so a report learns of the breach without opening a receipt, and nodes of any release keep the mark.
+// BreachFile is the side file of a delivery that has findings. It names their kinds. The catalog lists a
+// delivery's files, so a report learns of them without opening a receipt, and nodes of any release keep the mark.
 const BreachFile = catalog.BreachFile
 
-// isUnusual reports whether a delivery breached its table's checks, and no steward has marked that as seen.
+// isUnusual reports whether a delivery has findings. Before release 0.7, a steward could mark them as seen.
 func isUnusual(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 	if _, breached := d.File(BreachFile); !breached {
 		return false

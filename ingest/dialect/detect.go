@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -27,7 +28,8 @@ const certain = 1.0
 type Report struct {
 	Evidence []Evidence
 	Warnings []string
-	Repairs  []string // those of the Warnings of Normalizer.Findings that leave no doubt about rows
+	Findings []finding.Finding // those of the Warnings that hold the file
+	Repairs  []string          // those of the Warnings of Normalizer.Findings that leave no doubt about rows
 }
 
 func (r *Report) explain(what, value string, confidence float64, line int64, why string, args ...any) {
@@ -42,6 +44,11 @@ func (r *Report) explain(what, value string, confidence float64, line int64, why
 
 func (r *Report) warn(format string, args ...any) {
 	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+}
+
+// doubt makes a finding of the latest warning.
+func (r *Report) doubt(kind finding.Kind) {
+	r.Findings = append(r.Findings, finding.Finding{Kind: kind, Text: r.Warnings[len(r.Warnings)-1]})
 }
 
 // decide records a decision that could be wrong, with a warning that names the option to override it.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/ingest/parquetscan"
 	"github.com/assaydb/assay/ingest/source"
@@ -32,6 +33,7 @@ type File struct {
 	Dialect  Dialect
 	Evidence []Evidence
 	Warnings []string
+	Findings []finding.Finding // those of the Warnings that hold the file
 	Limits   Limits
 
 	Names      []string // unique field names
@@ -122,6 +124,7 @@ func (f *File) applyLayout(cfg *Config) {
 	l := f.layout
 	f.Dialect, f.DecimalDeclared = l.dialect, cfg.Options.Decimal != ""
 	f.Evidence, f.Warnings = append(f.Evidence, l.Evidence...), append(f.Warnings, l.Warnings...)
+	f.Findings = l.Findings
 	f.Preamble, f.BaseLine = l.preamble, l.preambleLines
 	f.BaseOffset += int64(l.preambleBytes)
 	f.HasHeader, f.HeaderLine = *l.dialect.Header, l.header.raw

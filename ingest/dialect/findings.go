@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -49,6 +50,9 @@ func (n *Normalizer) Findings() (r Report) {
 			r.decide(d.what, d.value, d.Line+n.baseLine, d.override, d.why, plural.Count(d.Count, d.noun))
 		}
 	}
+	if seen.joined.Count > 0 && !n.usesQuotes { // a stray quote has swallowed rows
+		r.doubt(finding.HalfMonth)
+	}
 
 	if padded := n.scanner.PaddedQuotes(); padded.Count > 0 && n.dialect.Trim == nil {
 		r.decide("padded_quotes", "1", padded.Line+n.baseLine, "trim=0",
@@ -57,14 +61,21 @@ func (n *Normalizer) Findings() (r Report) {
 	if seen.unlabeledTotal > 0 {
 		r.decide("trailer", "0", seen.unlabeledTotal+n.baseLine, "trailer=1",
 			"the last record was loaded, although it has only numbers and may hold totals")
+		r.doubt(finding.Subtotal)
 	}
 	if seen.joined.Count == 0 && seen.unlabeledTotal == 0 {
 		r.Repairs = slices.Clone(r.Warnings)
 	}
 	r.Warnings = n.appendNote(r.Warnings, seen.summaries, "loaded %s resembling a total or a note, which may distort "+
 		"sums; remove such lines, or declare trailer= if they end the file")
+	if seen.summaries.Count > 0 {
+		r.doubt(finding.Subtotal)
+	}
 	r.Warnings = n.appendNote(r.Warnings, seen.unfinished,
 		"loaded %s with neither its last cells nor a line ending; check that the file is not truncated")
+	if seen.unfinished.Count > 0 {
+		r.doubt(finding.HalfMonth)
+	}
 	r.Warnings = append(r.Warnings, n.rejectHints()...)
 	return r
 }

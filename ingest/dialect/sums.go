@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/assaydb/assay/ingest/finding"
 )
 
 // A label alone does not tell a total from a record:
@@ -60,6 +62,7 @@ func (g *detector) weighLastRecord() {
 	default:
 		g.decide("trailer", "0", x.line, "trailer=1",
 			"the last record was loaded, although it holds the sum of the numbers above it")
+		g.doubt(finding.Subtotal)
 	}
 }
 

@@ -2,7 +2,9 @@ package drift
 
 import (
 	"math"
+	"regexp"
 	"slices"
+	"strings"
 )
 
 // The thresholds of the rule for medians.
@@ -19,64 +21,81 @@ const (
 	fewValues    = 20
 )
 
-// Finding is a series that differs from the past.
-type Finding struct {
-	Now, Before Series // their units differ if that is the finding; otherwise the median has jumped
+// Change is a series that differs from the past.
+type Change struct {
+	Now, Before Series // their units differ if that is the change; otherwise the median has jumped
 	Period      string // of Before
 }
 
-// NewUnit reports whether the finding is about the unit.
-func (f Finding) NewUnit() bool { return f.Now.Unit != f.Before.Unit }
+// NewUnit reports whether the change is about the unit.
+func (c Change) NewUnit() bool { return c.Now.canonical() != c.Before.canonical() }
+
+// SuggestsUnit reports whether a median has jumped as under another unit. Among few values or patients, one very ill
+// patient can move a median, so the jump must then be larger, unless the test hardly varies.
+func (c Change) SuggestsUnit(fewPatients bool) bool {
+	const ofManyUnits, ofNarrowTest, narrowSpread = 6, 3.5, 0.15
+	ratio, apart := compareMedians(c.Before, c.Now)
+	if !fewPatients && min(c.Before.Count, c.Now.Count) >= fewValues {
+		return apart || ratio >= ofManyUnits
+	}
+	isNarrow := max(c.Before.spread(), c.Now.spread()) < narrowSpread
+	return apart && (ratio >= ofManyUnits || ratio >= ofNarrowTest && isNarrow)
+}
+
+// smallLiter matches a liter that is written l, with or without a prefix, as in mmol/l, mg/dl and fl.
+var smallLiter = regexp.MustCompile(`(^|[^\pL])[dcmuµμnpf]?l($|[^\pL])`)
+
+// canonical gives the two spellings of the liter one key. Elsewhere case matters, as between mU and MU.
+func (k Key) canonical() Key {
+	if strings.Contains(k.Unit, "l") && !strings.HasSuffix(k.Unit, "L") {
+		capitalize := func(liter string) string { return strings.Replace(liter, "l", "L", 1) }
+		k.Unit = smallLiter.ReplaceAllStringFunc(k.Unit, capitalize)
+	}
+	return k
+}
 
 // Judge compares a delivery with other periods of its source.
 type Judge struct {
-	cases []pending
-	open  map[string]bool // nil until OpenTests is called for the next period
+	cases   []pending
+	hasPast bool            // some period has been compared
+	open    map[string]bool // nil until OpenTests is called for the next period
 }
 
 // pending is what has been learned about one series.
 type pending struct {
 	Series
-	main bool // no other unit of its test has more values, and earlier units are not approved
 
-	otherUnit *Finding // the test's main unit in the nearest period that has the test
+	otherUnit *Change // the test's main unit in the nearest period that has the test
+	testKnown bool
 	unitKnown bool
 	compared  bool
-	jump      *Finding
+	jump      *Change
 	spreads   []float64 // in the periods beyond that of the jump
 }
 
-// NewJudge returns a Judge for a delivery. approved says that a steward has accepted the units of the other periods, so
-// that a test may return to any of them.
-func NewJudge(now *Summary, approved bool) *Judge {
-	j, most := &Judge{cases: make([]pending, 0, len(now.Series))}, make(map[string]int64, len(now.Series))
+// NewJudge returns a Judge for a delivery.
+func NewJudge(now *Summary) *Judge {
+	j := &Judge{cases: make([]pending, 0, len(now.Series))}
 	for _, s := range now.Series {
-		most[s.Test] = max(most[s.Test], s.Count)
-	}
-	for _, s := range now.Series {
-		j.cases = append(j.cases, pending{Series: s, main: !approved && s.Count == most[s.Test]})
+		j.cases = append(j.cases, pending{Series: s})
 	}
 	return j
 }
 
-// Settled reports whether no further period could change the findings.
+// Settled reports whether no further period could matter.
 func (j *Judge) Settled() bool {
 	return !slices.ContainsFunc(j.cases, func(c pending) bool { return !c.settled() })
 }
 
-// A test's main unit must occur in the nearest period, so that a change back is noticed too. A second unit, which may
-// be that of a rarely used analyzer, need only have occurred at all.
+// A unit need only have occurred at all: it was approved then, and may be that of a rarely used analyzer.
 func (c *pending) settled() bool {
-	if c.otherUnit != nil && c.main {
-		return true
-	}
 	if c.jump != nil {
 		return min(c.Count, c.jump.Before.Count) >= fewValues
 	}
 	return c.unitKnown && (c.compared || c.Count < minValues)
 }
 
-// OpenTests returns the tests whose findings a further period could change. After the nearest, only rare ones are left.
+// OpenTests returns the tests for which a further period could matter. After the nearest, only rare ones are left.
 func (j *Judge) OpenTests() map[string]bool {
 	if j.open == nil {
 		j.open = map[string]bool{}
@@ -95,12 +114,13 @@ func (j *Judge) Compare(period string, deliveries []*Summary) {
 	j.open = nil
 	byKey, byTest := make(map[Key]Series, len(open)), make(map[string]Series, len(open)) // the largest of each
 	for _, d := range deliveries {
+		j.hasPast = true
 		for _, s := range d.Series {
 			if !open[s.Test] {
 				continue
 			}
-			if s.Count > byKey[s.Key].Count {
-				byKey[s.Key] = s
+			if key := s.canonical(); s.Count > byKey[key].Count {
+				byKey[key] = s
 			}
 			if s.Count > byTest[s.Test].Count {
 				byTest[s.Test] = s
@@ -118,7 +138,8 @@ func (j *Judge) Compare(period string, deliveries []*Summary) {
 			continue
 		}
 
-		before, hasUnit := byKey[c.Key]
+		c.testKnown = true
+		before, hasUnit := byKey[c.canonical()]
 		switch {
 		case c.jump != nil:
 			if before.Quartiles[1] != 0 {
@@ -128,17 +149,17 @@ func (j *Judge) Compare(period string, deliveries []*Summary) {
 			c.unitKnown, c.otherUnit = true, nil
 			c.compared = min(c.Count, before.Count) >= minValues
 			if c.compared && jumped(before, c.Series, 0) {
-				c.jump = &Finding{Now: c.Series, Before: before, Period: period}
+				c.jump = &Change{Now: c.Series, Before: before, Period: period}
 			}
 		case !c.unitKnown && c.otherUnit == nil:
-			c.otherUnit = &Finding{Now: c.Series, Before: usual, Period: period}
+			c.otherUnit = &Change{Now: c.Series, Before: usual, Period: period}
 		}
 	}
 }
 
-// Findings returns the new units, and then the medians that jumped.
-func (j *Judge) Findings() []Finding {
-	var units, jumps []Finding
+// Changes returns the new units, and then the medians that jumped.
+func (j *Judge) Changes() []Change {
+	var units, jumps []Change
 	for _, c := range j.cases {
 		if c.otherUnit != nil {
 			units = append(units, *c.otherUnit)
@@ -147,6 +168,16 @@ func (j *Judge) Findings() []Finding {
 		}
 	}
 	return append(units, jumps...)
+}
+
+// NewTests returns, in order, the tests that none of the other periods has, if there were any periods.
+func (j *Judge) NewTests() (tests []string) {
+	for _, c := range j.cases {
+		if j.hasPast && !c.testKnown {
+			tests = append(tests, c.Test)
+		}
+	}
+	return slices.Compact(tests)
 }
 
 // usualSpread is the median of the spreads, or 0.
@@ -160,14 +191,7 @@ func (c *pending) usualSpread() float64 {
 // jumped reports whether the median has at least halved or doubled, and neither chance nor another mix of patients is a
 // likely cause. A change of unit multiplies, so all of it is worked out on logarithms.
 func jumped(before, now Series, usualSpread float64) bool {
-	a, b := before.Quartiles, now.Quartiles
-	ratio := float64(b[1]) / float64(a[1])
-	if !(ratio > 0) || math.IsInf(ratio, 0) { // zero, or another sign: no factor explains that
-		return false
-	}
-
-	ratio = max(ratio, 1/ratio)
-	apart := a[2] < b[0] || b[2] < a[0]
+	ratio, apart := compareMedians(before, now)
 	if ratio < minRatio || ratio < clearRatio && !apart {
 		return false
 	}
@@ -180,6 +204,17 @@ func jumped(before, now Series, usualSpread float64) bool {
 		is = was
 	}
 	return math.Log(ratio) >= minZ*medianError*math.Sqrt(was*was/n+is*is/m)
+}
+
+// compareMedians returns the larger median divided by the smaller, and whether the quartile ranges lie apart. The ratio
+// is 0 if a median is zero or has changed its sign, which no factor explains.
+func compareMedians(before, now Series) (ratio float64, apart bool) {
+	a, b := before.Quartiles, now.Quartiles
+	ratio = float64(b[1]) / float64(a[1])
+	if !(ratio > 0) || math.IsInf(ratio, 0) {
+		return 0, false
+	}
+	return max(ratio, 1/ratio), a[2] < b[0] || b[2] < a[0]
 }
 
 // spread estimates the standard deviation of the logarithms. The median must not be 0.

@@ -133,6 +133,9 @@ func (y *typing) apply(t *Target) error {
 		t.Warnings = append(t.Warnings, warnings...)
 		for _, n := range d.Notes {
 			t.Weigh(n.Weight, describeNote(column.Name, n))
+			if n.Finding != "" {
+				t.Classify(n.Finding, describeNote(column.Name, n))
+			}
 		}
 		t.Proven[column.Name] = d.Proven
 		if d.Thousands != nil && d.Form.Thousands != 0 {

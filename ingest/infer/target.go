@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -22,6 +23,7 @@ type Target struct {
 	Warnings []string
 
 	Weights       map[string]convert.Weight // of the Warnings; those that it lacks are serious
+	Kinds         map[string]finding.Kind   // of the Warnings that are findings
 	Proven        map[string]convert.Form   // by column; see convert.Decision
 	Questions     []Question                // that must be answered before the target is used
 	Unconfirmed   []UnconfirmedMark
@@ -43,6 +45,20 @@ func (t *Target) Weigh(w convert.Weight, remarks ...string) {
 	for _, text := range remarks {
 		t.Weights[text] = w
 	}
+}
+
+// Classify makes a finding of a remark, which then holds the file unless it becomes a note.
+func (t *Target) Classify(kind finding.Kind, remark string) {
+	if t.Kinds == nil {
+		t.Kinds = map[string]finding.Kind{}
+	}
+	t.Kinds[remark] = kind
+}
+
+// Find adds a warning that is a finding.
+func (t *Target) Find(kind finding.Kind, text string) {
+	t.Warnings = append(t.Warnings, text)
+	t.Classify(kind, text)
 }
 
 func (t *Target) remark(w convert.Weight, text string) {
@@ -103,7 +119,7 @@ func (t *Target) Equal(other *Target) bool {
 	a, b := *t, *other
 	a.Warnings, a.evidence, a.Streamable = b.Warnings, b.evidence, b.Streamable
 	a.Weights, a.Proven, a.Questions = b.Weights, b.Proven, b.Questions
-	a.Unconfirmed, a.NeedsRounding = b.Unconfirmed, b.NeedsRounding
+	a.Kinds, a.Unconfirmed, a.NeedsRounding = b.Kinds, b.Unconfirmed, b.NeedsRounding
 	return reflect.DeepEqual(a, b)
 }
 

@@ -31,6 +31,10 @@ func TestASecondFileAndItsRevert(t *testing.T) {
 			s.Send("2025-02", february)
 			before := s.Log.Snapshot().Index()
 			r := s.Send(c.period, c.file, c.option)
+			if c.counts.Repeated > 0 { // colliding keys hold the file
+				before = s.Log.Snapshot().Index()
+				ingesttest.Must(s.Approve(t.Context(), r.DeliveryID, "steward", txn.Choices{}))
+			}
 			if got := s.Rows(); got != c.want || r.Results.Counts != c.counts {
 				t.Errorf("got %q and %+v", got, r.Results.Counts)
 			}

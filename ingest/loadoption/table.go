@@ -49,10 +49,6 @@ var table = []Option{
 		Name: "spool", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
 		Meaning: "examine the whole file before converting any of it, which answers the error mixed-notation",
 	},
-	{
-		Name: "ask", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
-		Meaning: "refuse the file with a question, instead of warning, if nothing confirms its thousands mark",
-	},
 
 	{
 		Name: "on_bad_row", Group: Rejects, Values: []string{"reject_row", "reject_file"}, Default: "reject_row",

@@ -351,13 +351,9 @@ func addAmbiguousCommas(f *file) {
 	})
 }
 
-// addAmbiguousDates adds cells such as 01/06/2025, which are text unless the day column proves that the day is first.
+// addAmbiguousDates adds cells such as 01/06/2025. A load asks unless the day column proves that the day is first.
 func addAmbiguousDates(f *file) {
-	typ, want := "VARCHAR", "%02d/%02d/2025"
-	if strings.Contains(f.cols[4].cells[0].text, ".") && f.options["date_format"] == "" {
-		typ, want = "DATE", "2025-%02[2]d-%02[1]d"
-	}
-	f.cols = addColumn(f.cols, "seen", typ, func(i int) (string, string) {
-		return fmt.Sprintf("%02d/%02d/2025", i%12+1, (i+5)%12+1), fmt.Sprintf(want, i%12+1, (i+5)%12+1)
+	f.cols = addColumn(f.cols, "seen", "DATE", func(i int) (string, string) {
+		return fmt.Sprintf("%02d/%02d/2025", i%12+1, (i+5)%12+1), fmt.Sprintf("2025-%02d-%02d", (i+5)%12+1, i%12+1)
 	})
 }

@@ -55,17 +55,22 @@ func (rs Records) DoubtfulDeliveries(
 				habits.add(notations[i])
 			}
 		}
+		record, _, _ := rs.Learned(ctx, snap, t, source) // what is known without a lost receipt will do
 		for i, d := range deliveries {
-			seen, err := receipt.SeenOf(snap, d)
-			if err != nil {
-				return nil, err
-			}
+			// A notation that the source has declared since settles its earlier files too.
+			maps.DeleteFunc(notations[i], func(column string, n receipt.Notation) bool {
+				now := record.Notation[column]
+				sameMark := n.Thousands == "" || n.Thousands == cmp.Or(now.Thousands, record.Options["thousands"])
+				return now.Basis == receipt.BasisDeclared && habitOf(now) == habitOf(n) && sameMark
+			})
 			reasons := habits.doubts(notations[i])
-			if i == firstGuessed {
+			isConfirmed := record.EncodingBasis == receipt.BasisDeclared && record.Options["encoding"] == "windows-1252"
+			if i == firstGuessed && !isConfirmed {
 				reasons = append(reasons, "this and later files of its source were read with encoding=windows-1252, "+
 					"which was only guessed")
 			}
-			if len(reasons) > 0 && seen == nil {
+			_, seen := snap.Document(catalog.SeenKind, t.ID, d.ID.String()) // a steward's mark from before release 0.7
+			if len(reasons) > 0 && !seen {
 				all = append(all, Doubtful{d.ID, d.Source, d.Period, reasons})
 			}
 		}

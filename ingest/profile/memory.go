@@ -13,6 +13,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
@@ -259,14 +260,18 @@ func (m *Memory) Remark(r *receipt.Receipt, input *dialect.Config, heals bool) {
 	given := input.Options.Parameters()
 	for _, name := range slices.Concat(recalledOptions, watchedOptions) {
 		value, mappedBefore := m.Record.Options[name], m.Record.Mapped[name]
+		warn := r.Warn
+		if name == "tz" { // every time moves
+			warn = func(format string, args ...any) { r.Find(finding.MisreadDate, format, args...) }
+		}
 		switch isWatched := name == "encoding" || slices.Contains(watchedOptions, name); {
 		case value != "" && m.mapped[name] != "" && readWithout(r, name, value):
-			r.Warn("the source's last file was sent with %s=%s, and this one was read with %[1]s=%[3]s, as its "+
+			warn("the source's last file was sent with %s=%s, and this one was read with %[1]s=%[3]s, as its "+
 				"mapping says; if that is wrong, send the file again with the option, and have the mapping changed",
 				name, value, m.mapped[name])
 		case given[name] != "":
 		case value == "" && mappedBefore != "" && readWithout(r, name, mappedBefore):
-			r.Warn("the source's last file was read with %s=%s, which its mapping no longer says; if it still "+
+			warn("the source's last file was read with %s=%s, which its mapping no longer says; if it still "+
 				"applies, send the file again with it", name, mappedBefore)
 		case value != "" && isWatched && readWithout(r, name, value):
 			r.Warn("the source's last file was sent with %s=%s, and this one was read without; if it still applies, "+

@@ -1,23 +1,18 @@
 package receipt
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/supersede"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Find reports a finding, which holds the file for a steward, and warns of it.
@@ -32,12 +27,14 @@ type Comparison struct {
 	Delivery    schema.ID    `json:"delivery_id"` // the earlier delivery; zero if that was only rehearsed
 	Period      string       `json:"period"`
 	Rows        int64        `json:"rows"`
-	Differences []Difference `json:"differences"` // breaches of the table's checks
+	Differences []Difference `json:"differences"`
 }
 
-// Difference is one breach of a check.
+// Difference is one way in which a delivery differs from earlier ones.
 type Difference struct {
-	Check  string `json:"check"` // rows, nulls, codes, range, scale, zeros; unit, median; replaced_...
+	Kind finding.Kind `json:"-"` // of the finding that it amounts to; empty if it is only worth a note
+
+	Check  string `json:"check"` // rows, same_rows, nulls, codes, range; unit, median, tests; replaced_...
 	Column string `json:"column,omitempty"`
 	Test   string `json:"test,omitempty"`   // of a unit or median
 	Period string `json:"period,omitempty"` // with which that test was compared
@@ -46,31 +43,33 @@ type Difference struct {
 	Text   string `json:"text"`
 }
 
-// Breaches returns the findings for which a table may hold the delivery: its losses, then its differences.
-func (r *Receipt) Breaches() []Difference {
-	return slices.Concat(r.Losses, cmp.Or(r.Comparison, &Comparison{}).Differences)
-}
-
-// AddLoss records a breach by which some rows stop counting, or count twice, and warns of it.
+// AddLoss reports a finding by which some rows stop counting, or count twice, and records their number.
 func (r *Receipt) AddLoss(check string, rows int64, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	r.Warnings = append(r.Warnings, text)
+	kind := finding.DroppedResults
+	switch check {
+	case "repeated_keys":
+		kind = finding.CollidingKeys
+	case "also_inserted":
+		kind = finding.DoubledMonth
+	}
+	r.Find(kind, "%s", text)
 	r.Losses = append(r.Losses, Difference{Check: check, Before: "0", Now: strconv.FormatInt(rows, 10), Text: text})
 }
 
-// MarkBreaches adds the side file by which package coverage knows an unusual delivery, if r has any breach.
-func MarkBreaches(draft *storage.Draft, r *Receipt) error {
-	if len(r.Breaches()) == 0 {
+// MarkFindings adds the side file by which package coverage knows an unusual delivery, if r has any finding.
+func MarkFindings(draft *storage.Draft, r *Receipt) error {
+	if len(r.Findings) == 0 {
 		return nil
 	}
 
-	var checks []string
-	for _, d := range r.Breaches() {
-		if !slices.Contains(checks, d.Check) {
-			checks = append(checks, d.Check)
+	var kinds []finding.Kind
+	for _, f := range r.Findings {
+		if !slices.Contains(kinds, f.Kind) {
+			kinds = append(kinds, f.Kind)
 		}
 	}
-	return draft.File(coverage.BreachFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(checks) })
+	return draft.File(coverage.BreachFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(kinds) })
 }
 
 // Results is what a delivery did to the results of its source when it was loaded into a table with a key.
@@ -80,21 +79,6 @@ type Results struct {
 	From    string   `json:"looked_from,omitempty"` // it also looked at the periods of its dates
 	To      string   `json:"looked_to,omitempty"`
 	Periods []string `json:"periods"` // with whose deliveries it was compared
-}
-
-// Seen records that a steward has looked at a delivery's breaches or notation, and found nothing to do.
-type Seen struct {
-	By string    `json:"by,omitempty"`
-	At time.Time `json:"at"`
-}
-
-// SeenOf returns a steward's mark on a delivery, or nil.
-func SeenOf(snap *catalog.Snapshot, d *catalog.Delivery) (seen *Seen, _ error) {
-	doc, _ := snap.Document(catalog.SeenKind, d.Table, d.ID.String())
-	if err := storedjson.Decode(doc.Body, &seen, "the steward's mark on delivery %s", d.ID); err != nil {
-		return nil, errs.As(err).WithHint("have a steward mark it again: assay delivery seen %s", d.ID)
-	}
-	return seen, nil
 }
 
 // DescribeExcluded says that n rows or records of erased people were not stored.

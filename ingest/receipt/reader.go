@@ -49,9 +49,6 @@ func (rd Reader) Read(ctx context.Context, d *catalog.Delivery) (*Receipt, error
 	r.SetCommit(snap.BeforeMoves(d))
 	r.FollowSegments(snap, d)
 	r.addAmendments(snap, d)
-	if r.Seen, err = SeenOf(snap, d); err != nil {
-		return nil, err
-	}
 	return r, nil
 }
 

@@ -81,7 +81,6 @@ type Receipt struct {
 	Notes        []string              `json:"notes,omitempty"`         // how the file was read
 	Aftermath    []string              `json:"aftermath,omitempty"`     // of a revert, for earlier statements
 	Record       *StoredRecord         `json:"source_record,omitempty"` // as of this delivery
-	Seen         *Seen                 `json:"seen,omitempty"`          // a steward has looked at the breaches
 
 	Readers string `json:"readers,omitempty"` // who could read the table that this load has created
 

@@ -25,9 +25,6 @@ type StoredRecord struct {
 	EncodingBasis string `json:"encoding_basis,omitempty"`
 
 	Mapped map[string]string `json:"mapped,omitempty"` // the options that the file got from the mapping
-	Scales map[string]Scale  `json:"scales,omitempty"` // of its columns
-
-	PaddedTo int `json:"padded_to,omitempty"` // the digits of its patients' numbers, if zeros fill them
 
 	Shapes map[string]Shape `json:"shapes,omitempty"` // of its subject and key columns
 	Gaps   []int            `json:"gaps,omitempty"`   // the longest run of days without a result, by month
@@ -67,17 +64,6 @@ const (
 	BasisProved      = "proved"
 	BasisUnconfirmed = "unconfirmed" // inferred by a release that let one cell decide
 )
-
-// Scale is the size of a column's median and upper quartile, in steps of √2. That is too coarse to reveal a cell.
-type Scale [2]int
-
-// ScaleOf returns a column's Scale, if the delivery had enough values to record one.
-func (r *Receipt) ScaleOf(column string) (s Scale, known bool) {
-	if r.Record != nil {
-		s, known = r.Record.Scales[column]
-	}
-	return s, known
-}
 
 // NotationFrom describes the form in which a column of type t was read.
 func NotationFrom(f convert.Form, t schema.Type, basis string) Notation {

@@ -153,16 +153,6 @@ func packCodes(seen map[string]bool) CodeSet {
 // Len returns the number of values.
 func (s CodeSet) Len() int { return len(s) / 8 }
 
-// CountMissingFrom returns how many of the values another set lacks.
-func (s CodeSet) CountMissingFrom(other CodeSet) (n int) {
-	for i := 0; i+8 <= len(s); i += 8 {
-		if !other.containsHash(binary.BigEndian.Uint64(s[i:])) {
-			n++
-		}
-	}
-	return n
-}
-
 // Contains reports whether text is in the set.
 func (s CodeSet) Contains(text string) bool { return s.containsHash(xxh3.HashString(text)) }
 

@@ -13,6 +13,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// CountsTwice ends the warning of CheckContent if the other delivery is live.
+const CountsTwice = "; their rows count twice until one delivery is reverted"
+
 // CheckContent looks for the same bytes in the table's other slots. If they are live in another calendar period of the
 // same source, it returns an error unless force is set. In all other cases it returns a warning: two sources may send
 // identical reference data, and a free-form period says nothing about the rows. Only visible sources are searched.
@@ -38,7 +41,7 @@ func CheckContent(
 					WithHint(
 						"send the right file; if the first period was wrong, revert that delivery; force=1 loads both")
 		}
-		warning = text + "; their rows count twice until one delivery is reverted"
+		warning = text + CountsTwice
 	}
 	return warning, nil
 }

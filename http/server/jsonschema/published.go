@@ -21,7 +21,6 @@ var publishedNames = map[string]string{
 	"receipt.Notation":      "ingest.Notation",
 	"receipt.Receipt":       "ingest.Receipt",
 	"receipt.Results":       "ingest.Results",
-	"receipt.Seen":          "ingest.Seen",
 	"receipt.Segment":       "ingest.ReceiptSegment",
 	"receipt.StatementNote": "ingest.StatementNote",
 	"receipt.StoredRecord":  "ingest.StoredRecord",

@@ -127,7 +127,7 @@ type checks struct {
 	check.Checks
 }
 
-func defaultChecks() definition { return &checks{Checks: check.Defaults()} }
+func defaultChecks() definition { return &checks{} }
 
 func (*checks) kind() string { return "checks" }
 

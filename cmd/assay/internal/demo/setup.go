@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/ingest/receipt"
 	"golang.org/x/sync/errgroup"
 )
 
@@ -108,9 +109,6 @@ func (t *Tour) deliver(ctx context.Context) ([]*client.Receipt, error) {
 	if err := t.send(ctx, receipts, func(f File) bool { return f.belated }); err != nil {
 		return nil, err
 	}
-	if err := t.put(ctx, "/checks", map[string]any{"on_breach": "hold"}); err != nil {
-		return nil, err
-	}
 	return receipts, t.send(ctx, receipts, func(f File) bool { return f.cut })
 }
 
@@ -127,6 +125,14 @@ func (t *Tour) send(ctx context.Context, receipts []*client.Receipt, chosen func
 				slot := url.Values{"source": {h.Code}, "period": {f.Period()}}
 				if receipts[i], err = t.load(ctx, "labs", f.Name(), slot, f.CSV()); err != nil {
 					return err
+				}
+				if receipts[i].State != receipt.StateHeld || f.cut {
+					continue
+				}
+				// A changed unit holds its first file. The steward knows of it, and only the cut file still waits.
+				path := "/v1/deliveries/" + receipts[i].DeliveryID + "/approve"
+				if err := t.Client.Call(ctx, http.MethodPost, path, nil, nil); err != nil {
+					return fmt.Errorf("approve %s: %w", f.Name(), err)
 				}
 			}
 			return nil

@@ -164,14 +164,10 @@ export interface Receipt extends Omit<Delivery, "state" | "open" | "replaced"> {
   warnings: string[];
   notes?: string[];
   losses?: { text: string }[];
-  results?: Record<"new" | "unchanged" | "amended" | "withdrawn" | "outdated" | "repeated" | "reused", number> & {
-    looked_from?: string;
-    looked_to?: string;
-  };
+  results?: Record<"new" | "unchanged" | "amended" | "withdrawn" | "outdated" | "repeated" | "reused", number> & {};
   proposed_key?: string[];
   /** The months into which a rolling export was merged. */
   months?: { period: string; delivery_id: string; accepted: number; rejected: number }[];
-  seen?: { by?: string; at: string };
   comparison?: { period: string; differences: { check: string; before: string; now: string; text: string }[] | null };
   problems?: { column?: string; reason: string; count: number; lines: number[] }[];
   lines_withheld?: boolean;

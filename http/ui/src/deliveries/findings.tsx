@@ -102,12 +102,7 @@ function FileWarnings({ receipt, except = [], remedies }: Props) {
 }
 
 function FileNotes({ receipt }: Props) {
-  const { looked_from: from, looked_to: to } = receipt.results ?? {};
-  return (
-    <Notes
-      notes={[...remarksOf(receipt).notes, from && to ? resultText.looked(formatPeriod(from), formatPeriod(to)) : ""]}
-    />
-  );
+  return <Notes notes={remarksOf(receipt).notes} />;
 }
 
 /** Findings in short, for a page that lists several files. */

@@ -21,7 +21,7 @@ import { Corrections } from "./corrections";
 import { isOwed, NothingToSend } from "./empty";
 import { Expected } from "./expected";
 import { Remarks } from "./findings";
-import { Decision, EndDeletions, MarkSeen, outcomeOf, Undo } from "./receipt";
+import { Decision, EndDeletions, outcomeOf, Undo } from "./receipt";
 import { HowItWrites } from "./record";
 import { lastVersion, undoTarget } from "./versions";
 import { effectOfApproval, endInWords, rowsThatCount } from "./words";
@@ -192,9 +192,7 @@ function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & {
         </Notice>
       )}
       {state === "rejected" && receipt?.held_for && <Notice tone="bad">{endInWords(receipt.held_for)}</Notice>}
-      {receipt && !receipt.nothing_to_send && (state === "live" || state === "held") && (
-        <Remarks receipt={receipt} remedies={state === "live" && <MarkSeen receipt={receipt} reload={reload} />} />
-      )}
+      {receipt && !receipt.nothing_to_send && (state === "live" || state === "held") && <Remarks receipt={receipt} />}
       {state === "deletions" && <EndDeletions delivery={delivery} reload={reload} />}
       {state === "held" && (sends || can("approve")) && (
         <Decision delivery={{ ...delivery, results: receipt?.results }} reload={reload} />

@@ -10,7 +10,7 @@ import { t } from "../text/en";
 import { sendText } from "../text/send";
 import { outcomeText } from "../text/reasons";
 import { month } from "../text/months";
-import { resultText, sources } from "../text/sources";
+import { resultText } from "../text/sources";
 import { Action, Confirm, Input, openForm } from "../widgets/form";
 import { Card, Facts, InPageHead, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
@@ -99,10 +99,7 @@ function Details({ receipt, reload }: Props) {
         ) : receipt.nothing_to_send ? (
           <p>{emptyMonth.because(receipt.nothing_to_send)}</p>
         ) : (
-          <Findings
-            receipt={receipt}
-            remedies={state === "live" && !receipt.months && <MarkSeen receipt={receipt} reload={reload} />}
-          />
+          <Findings receipt={receipt} />
         )}
         {state === "held" && (
           <InPageHead>
@@ -110,7 +107,6 @@ function Details({ receipt, reload }: Props) {
           </InPageHead>
         )}
         {state === "deletions" && <EndDeletions delivery={receipt} reload={reload} />}
-        {receipt.seen && <p class="muted">{sources.seen(receipt.seen.by ?? "", formatTime(receipt.seen.at))}</p>}
       </Card>
       {editable && (
         <Corrections
@@ -146,11 +142,6 @@ function Details({ receipt, reload }: Props) {
       )}
     </>
   );
-}
-
-export function MarkSeen({ receipt: { comparison, losses, delivery_id: id }, reload }: Props) {
-  if (!(losses ?? comparison?.differences)?.length || !can("approve")) return null;
-  return <Action run={() => call("POST", v1`/deliveries/${id}/seen`).then(reload)}>{sources.markSeen}</Action>;
 }
 
 interface Acting {

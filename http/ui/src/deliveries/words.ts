@@ -66,8 +66,7 @@ function warningInWords(warning: string, { comparison, period, warnings }: Facts
 export function remarksOf(receipt: Facts & Partial<Receipt>): { warnings: string[]; notes: string[] } {
   // Cells that were typed over met no spreadsheet.
   const typed = receipt.amends && !receipt.filename ? ["was not at fault"] : [];
-  const isNote = (warning: string) =>
-    [...routine, ...typed].some((phrase) => warning.includes(phrase)) || !!receipt.seen;
+  const isNote = (warning: string) => [...routine, ...typed].some((phrase) => warning.includes(phrase));
   const said = (all: string[]) => unique(all.map((each) => warningInWords(each, receipt))).filter(Boolean);
   const warnings = said(receipt.warnings.filter((each) => !isNote(each)));
   // Nothing is routine if it is why the file has to wait.

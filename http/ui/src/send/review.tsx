@@ -41,7 +41,7 @@ const having = (rows: Row[], ...states: Row["state"][]) => rows.filter(({ state 
 /** The parameters of an upload's check and of its load. `omitted` names parts to leave out. */
 function paramsOf({ table, source, slot }: Props, id: string, omitted: string[] = []): Params {
   const { force, max_rejects, columns, missing_key, split_column, append } = route.value.params;
-  const common = { ...readingOptions(), table: table.name, force, max_rejects, columns, missing_key, ask: 1 };
+  const common = { ...readingOptions(), table: table.name, force, max_rejects, columns, missing_key };
   if (slot?.amends) return { ...common, ...slot };
   if (slot) {
     const adds = modeOf(String(slot.period ?? "")) === "append";

@@ -49,7 +49,6 @@ export interface Blueprint {
   reference?: boolean;
   shared_patient_numbers?: boolean;
   unprotected?: boolean;
-  load_doubtful?: boolean;
   reject_odd_cells?: boolean;
   keep_words?: boolean;
   withdrawn?: { column: string; values: string[] };
@@ -336,9 +335,6 @@ function Safeguards({ plan, change }: Editing) {
     <div>
       {(plan.unprotected || (!plan.reference && !plan.patient)) && (
         <Checkbox label={setupText.impersonal} on={plan.unprotected} onChange={(on) => change({ unprotected: on })} />
-      )}
-      {!plan.reference && (
-        <Checkbox label={setupText.hold} on={!plan.load_doubtful} onChange={(on) => change({ load_doubtful: !on })} />
       )}
       <Checkbox
         label={tableText.oddCells}

@@ -5,7 +5,6 @@ export const setupText = {
   patient: "Patient number",
   sharedNumbers: "A patient has the same number at all hospitals",
   impersonal: "This table is not about patients",
-  hold: "Hold doubtful files until a steward approves them",
   key: (n: number) => (n ? `Key, part ${n + 1}` : "Key of a result"),
   keyNote:
     "With a key, a result that comes again replaces its earlier version. It must tell all of a hospital's results apart.",

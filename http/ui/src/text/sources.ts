@@ -12,9 +12,6 @@ export const sources = {
   periodic: "One month each",
   rolling: "Several months, rolling or cumulative",
   show: "Show or change",
-  markSeen: "Mark as seen",
-  seen: (by: string, at: string) => `Marked as seen${by && ` by ${by}`}, ${at}.`,
-  holdWarnings: "Hold a file for approval if it gets any warning",
 };
 
 export const wide = {
@@ -40,7 +37,6 @@ export const resultText = {
     overwritten: "Correction overwritten",
     also_inserted: "Also added by hand",
   },
-  looked: (from: string, to: string) => `Earlier versions of its results were looked for from ${from} to ${to}.`,
   merged: "Its rows by month",
   undoEffect:
     "Earlier versions of its results count again. Deleted results stay deleted, but changes made with UPDATE " +

@@ -10,11 +10,11 @@ const sql = (statement: string) => api("POST", "/sql", statement, 1);
 const TABLES = ["swabs", "keyed_swabs"];
 const SLOT = "source=Lakeside&period=2025-03";
 
-/** A file without the column "note" gets a warning, and is held for it. */
-const file = (from: number, rows: number, note = "") =>
-  `id,taken,germ${note && ",note"}\n` +
+/** The tables have no rule that withdraws a cancelled result, so a file that has some is held. */
+const file = (from: number, rows: number, status = "cancelled") =>
+  "id,taken,result,status\n" +
   range(rows)
-    .map((i) => `S${from + i},2025-03-${10 + i},none${note && "," + note}\n`)
+    .map((i) => `S${from + i},2025-03-${10 + i},none,${status}\n`)
     .join("");
 
 const expectRows = (table: string, rows: number) =>
@@ -23,8 +23,7 @@ const expectRows = (table: string, rows: number) =>
 story("a clerk is asked before a file displaces a held one", null, async (p) => {
   for (const table of TABLES) {
     const key = table === "swabs" ? "" : ", PRIMARY KEY (id)";
-    await sql(`CREATE TABLE ${table} (id TEXT, taken DATE, germ TEXT, note TEXT${key})`);
-    await api("PUT", `/tables/${table}/checks`, { hold_warnings: true }, 1);
+    await sql(`CREATE TABLE ${table} (id TEXT, taken DATE, result TEXT, status TEXT${key})`);
     await api("PUT", `/tables/${table}/load?${SLOT}&filename=first.csv`, file(0, 10), 1);
   }
   const clerk = { name: "swabber", roles: ["hospital"], attributes: { source: ["Lakeside"] }, password: PASSWORD };
@@ -62,8 +61,7 @@ story("a steward approves the files of a month in any order", "steward1", async 
 });
 
 story("a clerk learns that a file was sent before", "swabber", async (p) => {
-  await api("PUT", "/tables/keyed_swabs/checks", { on_breach: "warn" }, 1);
-  const april = file(20, 10, "ok").replaceAll("-03-", "-04-");
+  const april = file(20, 10, "final").replaceAll("-03-", "-04-");
   await p.openAfresh("send?table=keyed_swabs");
   await p.drop("swabs.csv", april);
   await p.click("Load 1 month, 10 rows");

@@ -35,18 +35,16 @@ story("a stale form undoes nobody's change", "root", async (p) => {
   await elsewhere("POST", "/sql", "CREATE TABLE contested (n INT)");
   await p.open("tables?table=contested");
   await p.click("Checks");
-  for (const [choice, value] of [
-    ["Hold for approval", "hold"],
-    ["Load with a warning", "warn"],
-  ]) {
-    await p.choose("If a check fails", choice);
+  const rows = "Allowed change in the number of rows (%; 0 allows any; if empty, only a half or doubled month waits)";
+  for (const percent of [30, 40]) {
+    await p.fill({ [rows]: String(percent) });
     await p.click("Save");
-    await eventually(choice, async () => (await stored("/tables/contested/checks")).on_breach === value);
+    await eventually(rows, async () => (await stored("/tables/contested/checks")).rows_change === percent / 100);
   }
-  await api("PUT", "/tables/contested/checks", { on_breach: "hold" });
+  await api("PUT", "/tables/contested/checks", { rows_change: 0.3 });
   await p.click("Save");
   await p.click("Show the current version");
-  equal(await p.field("If a check fails").inputValue(), "hold");
+  equal(await p.field(rows).inputValue(), "30");
   await api("DELETE", "/tables/contested");
 });
 

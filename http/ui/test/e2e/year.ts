@@ -179,7 +179,7 @@ story("a month's page tells its story, and mends it", "archivist", async (p) => 
   await p.see("For your records");
   await p.fill({ "Cell: Fall, line 23": MARKUP });
 
-  await api("PUT", "/tables/assays/checks", { on_breach: "hold" }, 1);
+  await api("PUT", "/tables/assays/checks", { rows_change: 0.5 }, 1);
   await p.open("month?table=assays&source=Seeklinik&period=2025-12");
   await p.see("Jan 10, 2026");
   await p.drop("few.csv", HEADER + lines(2025, 12, 3));

@@ -117,7 +117,6 @@ func TestFileWithoutResultsIsHeld(t *testing.T) {
 	r := newRig(t, 0)
 	r.mustSend("t", "p,test,value\na,K,4.1\n", "source=A&period=2025-01")
 	r.putDocument(catalog.Document{Kind: catalog.MeasureKind, Body: `{"test":[2],"value":[3]}`})
-	r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: `{"on_breach":"hold"}`})
 	wantMention(t, r.mustSend("t", "p,K,Hb\nb,4.4,13\n", wideSlot).HeldFor, "--tests")
 }
 

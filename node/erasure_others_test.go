@@ -50,8 +50,7 @@ func TestApprovalsAndRevertsGoOnDuringAnErasure(t *testing.T) {
 func TestErasureReportsHeldRowsWithoutASource(t *testing.T) {
 	s := openSite(t, nil).withLabs()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
-	s.putDocument("labs", "checks", `{"hold_warnings":true}`)
-	if r := s.deliver("labs", "", "", "patient,test\nP1,K\nP5,K\n"); r.HeldFor == "" {
+	if r := s.deliver("labs", "", "", "patient,test\nP1,K\n,K\n"); r.HeldFor == "" {
 		t.Fatal("the file is not held")
 	}
 	s.expectBeyondReach(s.erase("P1@H1"), "rows without a source", "labs (1 row)")

@@ -151,6 +151,12 @@ func (h *keyedHistory) load(n *sampleNode, e *labExport, parameters, body string
 		r.Results = &receipt.Results{}
 	}
 	e.id, e.live = r.DeliveryID.String(), !r.Rehearsal
+	if r.State == "held" && e.live && !isHeldForItsPatients(&r) { // as for a preliminary line beside the final one
+		if got := n.ask("", "POST /v1/deliveries/"+e.id+"/approve"); got.Status != http.StatusOK {
+			h.t.Errorf("approve: %d %s", got.Status, got.Body)
+		}
+		r.State = ""
+	}
 	return r
 }
 

@@ -142,6 +142,9 @@ func (h *labHistory) accept(f *labFile, parameters string) string {
 	if json.Unmarshal([]byte(got.Body), &receipt) != nil || receipt.Accepted != len(f.rows) {
 		h.t.Fatalf("%d of %d rows were accepted: %d %.900s", receipt.Accepted, len(f.rows), got.Status, got.Body)
 	}
+	if got.Status == http.StatusAccepted { // the months differ in size at random
+		h.must("POST /v1/deliveries/" + receipt.ID + "/approve")
+	}
 	return receipt.ID
 }
 

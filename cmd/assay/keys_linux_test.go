@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/supersede"
 )
@@ -50,10 +51,29 @@ func keyedLoad(period, rows string) string {
 		strings.ReplaceAll(rows, " ", "\n")
 }
 
+// isHeldForItsPatients reports whether a key of the file names another patient than before.
+func isHeldForItsPatients(r *ingest.Receipt) bool {
+	return slices.ContainsFunc(r.Findings, func(f finding.Finding) bool {
+		return strings.Contains(f.Text, "approve the delivery")
+	})
+}
+
+// load approves a file that is held for any other finding, such as a key that it has twice.
 func (n *keyedNode) load(period, rows string) (r ingest.Receipt) {
 	n.t.Helper()
 	noError(n.t, json.Unmarshal([]byte(n.must(keyedLoad(period, rows))), &r))
+	if r.State == "held" && !r.Rehearsal && !isHeldForItsPatients(&r) {
+		n.act("approve", r)
+	}
 	return r
+}
+
+// warns is load for a file whose receipt must have a warning.
+func (n *keyedNode) warns(period, rows, warning string) {
+	n.t.Helper()
+	if r := n.load(period, rows); !strings.Contains(strings.Join(r.Warnings, "\n"), warning) {
+		n.t.Fatalf("%s: %q, want %s", period, r.Warnings, warning)
+	}
 }
 
 func (n *keyedNode) act(verb string, r ingest.Receipt) {
@@ -101,7 +121,7 @@ func TestKeyCountsAndVersions(t *testing.T) {
 	n.load("2024-12", "B,P1,2025-01-05,0,P")
 	n.load("2025-02", "D,P1,2025-02-05,2,F")
 	n.has("A=1 C=1 D=2 E=3")
-	n.says(keyedLoad("2025-04", "B,P1,2025-01-05,4,F"), "brings back 1 result")
+	n.warns("2025-04", "B,P1,2025-01-05,4,F", "brings back 1 result")
 	n.sql("UPDATE labs SET value = 5 WHERE id = 'B'")
 	n.says(keyedLoad("2025-05", "B,P1,2025-01-05,4,C"), "an UPDATE has changed")
 }
@@ -177,7 +197,7 @@ func TestExportCorrectsADate(t *testing.T) {
 
 	n.act("approve", n.load("2025-12", "C,P2,2021-11-05,3,C"))
 	n.has("A=1 B=1 C=3")
-	n.says(keyedLoad("2026-01", "D,P1,2020-01-05,1,P D,P1,2026-01-05,2,F"), "under dates of several months")
+	n.warns("2026-01", "D,P1,2020-01-05,1,P D,P1,2026-01-05,2,F", "under dates of several months")
 	n.has("A=1 B=1 C=3 D=2")
 }
 

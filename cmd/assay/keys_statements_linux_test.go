@@ -66,7 +66,7 @@ func TestKeyKeepsARepeatDeleted(t *testing.T) {
 		n.has("A=4")
 		n.act("revert", amended)
 		n.has("")
-		n.act("approve", n.counts("2025-03&force=1&mode=append", a, back))
+		n.counts("2025-03&force=1&mode=append", a, back)
 		n.has("A=1")
 		n.counts("2025-04", a+"E,P1,2025-04-05,4,F", supersede.Counts{New: 1, Unchanged: 1})
 	})

@@ -54,19 +54,23 @@ func TestComparison(t *testing.T) {
 		t.Errorf("the first period is compared: %+v", first.Comparison)
 	}
 
+	const checks = `{"rows_change":0.5,"nulls_change":0.2,"new_codes":true,"ranges":true}`
+	if a := r.send(t, "PUT", "/v1/tables/labs/checks", checks); a.status != http.StatusOK {
+		t.Fatal(a.body)
+	}
 	like := r.put(t, slot+"2025-01", codes(900, "A", "B"), http.StatusCreated)
 	if like.Comparison == nil || like.Comparison.Period != "2024-12" || len(like.Comparison.Differences) != 0 ||
 		len(like.Warnings) != 0 {
 		t.Errorf("a period like the one before: %+v", like)
 	}
 
-	odd := r.put(t, slot+"2025-02", strings.ReplaceAll(codes(300, "A", "X", ""), "\n7,", "\n7000,"), http.StatusCreated)
-	checks := map[string]string{}
+	odd := r.put(t, slot+"2025-02", strings.ReplaceAll(codes(300, "A", "X", ""), "\n7,", "\n7000,"), http.StatusAccepted)
+	found := map[string]string{}
 	for _, d := range odd.Comparison.Differences {
-		checks[d.Check] = d.Column
+		found[d.Check] = d.Column
 	}
 
-	if len(checks) != 4 || checks["codes"] != "code" || checks["nulls"] != "code" || checks["range"] != "value" ||
+	if len(found) != 4 || found["codes"] != "code" || found["nulls"] != "code" || found["range"] != "value" ||
 		len(odd.Warnings) != 4 {
 		t.Errorf("an odd period: %+v", odd)
 	}

@@ -53,10 +53,9 @@ story("proposals mark their guesses, and ask what they cannot tell", null, async
   await p.choose('Your column "Osztaly" is', "ward");
   await p.click("Use these columns");
 
-  await p.see("may be thousands or fractions");
+  await p.see("nothing confirms the thousands mark");
   await p.inspect("advice-thousands");
-  await p.click('"1.234" is 1234');
-  await p.click("Load 84 rows");
+  await p.click(/84 rows/);
   await p.see("For your records");
   node.child.kill("SIGKILL");
 });

@@ -12,7 +12,6 @@ story("a template renames, omits and accepts odd cells", "root", async (p) => {
   await p.choose("Store by month of (speeds up large tables)", "Tag");
   await p.fill({ "Table name": "odd", "Name: Wert": "crp", "Name: Tag": "taken on", "Name: Notiz": "" });
   await p.page.getByLabel("This table is not about patients").check();
-  await p.page.getByLabel(/^Hold doubtful/).uncheck();
   await p.click("Create table");
 
   await p.fill({ Hospital: "Lakeview" });

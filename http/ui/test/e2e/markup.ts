@@ -30,7 +30,7 @@ story("markup in files and table settings stays text", "root", async (p) => {
   await p.field("Table name").waitFor();
   await misread(p);
   await p.page.getByLabel("This table is not about patients").check();
-  for (const box of [/^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
+  await p.page.getByLabel(/pending/).uncheck();
   await p.fill({ "Table name": TABLE, "Name: n": MARKUP, "Unit: n": MARKUP });
   await p.click("Create table");
   await p.page.getByRole("alert").getByText(MARKUP).waitFor(); // two columns of that name

@@ -66,7 +66,7 @@ story("a steward defines a table from a file", "steward1", async (p) => {
   // The stories of this cluster start from a plain table, and add what they are about.
   for (const role of ["Patient number", "Test", "Value"]) await p.choose(role, "None");
   await p.page.getByLabel("This table is not about patients").check();
-  for (const box of [/^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
+  await p.page.getByLabel(/pending/).uncheck();
   await p.choose("Time zone", "The platform's (UTC)");
   await p.choose("Type: value", "number · DECIMAL(18,2)");
   await p.click("Create table");
@@ -75,7 +75,8 @@ story("a steward defines a table from a file", "steward1", async (p) => {
   await p.open("tables?table=labs");
   await p.see("mmol/l");
   await p.click("Checks");
-  await p.choose("If a check fails", "Hold for approval");
+  const rows = "Allowed change in the number of rows (%; 0 allows any; if empty, only a half or doubled month waits)";
+  await p.fill({ [rows]: "50" });
   await p.click("Save");
   await p.notified("Saved.");
   await p.inspect("checks");

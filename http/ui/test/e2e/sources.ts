@@ -38,15 +38,6 @@ story("a clerk says once what a point means, and changes the hospital's record",
   await p.notified("Saved");
   await api("PUT", "/tables/gases/load?source=Talklinik&period=2025-02", month("P91;7,42\nP92;-9\n"));
   equal(await scalar("SELECT COUNT(ph) FROM gases WHERE ph < 8"), 80);
-});
-
-story("a file that replaces many rows is marked as seen", "steward1", async (p) => {
-  const sent = await api("PUT", "/tables/gases/load?source=Talklinik&period=2025-01", "patient;ph\nP1;7.4\n");
-  await p.open(`receipt?id=${(await sent.json()).delivery_id}`);
-  await p.see("This file has 1 row, and replaces 40");
-  await p.click("Mark as seen");
-  await p.see("Marked as seen");
-  await p.inspect("sources-seen");
   await api("DELETE", "/tables/gases");
 });
 

@@ -96,8 +96,9 @@ func TestGrid(t *testing.T) {
 			month(15), month(2)))
 	row := func(name string) string { return "H1," + name + ",1\n" }
 	c.deliver("h1", "H1", month(5), row("a"))
-	c.deliver("h1", "H1", month(4), strings.Repeat(row("b"), 300)+"H1,too,many,fields\n")
 	c.administer(holdOtherSizes)
+	large := c.deliver("h1", "H1", month(4), strings.Repeat(row("b"), 300)+"H1,too,many,fields\n")
+	c.administer("POST /v1/deliveries/" + large + "/approve")
 	c.deliver("h1", "H1", month(3), row("c"))
 	c.deliver("h2", "H2", month(15), "H2,d,1\n")
 

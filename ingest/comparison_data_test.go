@@ -81,6 +81,7 @@ func (s survey) replay(t *testing.T, hospitals []string) map[string]rate {
 		got := r.mustLoad("labs", "", slot(hospital, period), func(q *ingest.Request) {
 			q.Body, q.Rehearse = bytes.NewReader(csv), rehearse
 		})
+		r.approved(got)
 
 		flagged := map[string]bool{}
 		for i := 0; got.Comparison != nil && i < len(got.Comparison.Differences); i++ {

@@ -290,7 +290,7 @@ func TestRealMonthsSeldomWarn(t *testing.T) {
 
 		r := newRig(t, 0)
 		for i, month := range slices.Sorted(maps.Keys(months)) {
-			got := r.mustSend("t", lines[0]+strings.Join(months[month], ""), "source=A&period="+month)
+			got := r.approved(r.mustSend("t", lines[0]+strings.Join(months[month], ""), "source=A&period="+month))
 			if warned.of += min(i, 1); i > 0 && len(got.Warnings) > 0 {
 				warned.flagged++
 				t.Logf("%s %d of %d: %.110q", name, i, len(months), got.Warnings)

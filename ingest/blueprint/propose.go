@@ -213,13 +213,17 @@ func (p *proposer) proposeKey() {
 	// One repeat in fifty rows is tolerated, since a file may amend some of its own results. A longer key is better if
 	// it tells those apart, as the time does for the three values of a tolerance test.
 	fewest := len(p.file.Rows)/50 + 1
+	organism := p.roles.Heading(meaning.Organism)
+	if organism != "" { // a repeat is rather a second isolate than an amendment
+		fewest = 1
+	}
 	keys := [][]string{{result}, {result, test}, {sample, test}, {sample, test, time}}
 	if c := p.Column(test); c != nil && c.Added { // a line has several results
 		keys = keys[1:]
 	}
 	for _, key := range keys {
 		// One culture may grow two organisms, and each is tested against the same antibiotics.
-		if organism := p.roles.Heading(meaning.Organism); organism != "" && len(key) > 1 {
+		if organism != "" && len(key) > 1 {
 			key = append(key, organism)
 		}
 		if repeats, usable := p.repeatsOf(key); usable && repeats < fewest && (p.Key == nil || p.Key[0] == key[0]) {

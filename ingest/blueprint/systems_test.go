@@ -169,12 +169,18 @@ func TestOtherKindsOfExport(t *testing.T) {
 			name: "mimic cultures", menu: cultures,
 			columns: `microevent_id={serial:900} subject_id={patient:10000000}@patient micro_specimen_id={visit:1300000}
 				charttime={taken}@time spec_type_desc=URINE storetime={reported} test_name=URINE~CULTURE
-				org_name={organism} ab_itemid={test:90004}@test ab_name={upper:name}@name interpretation={value}@value`,
+				org_name={organism} ab_itemid={test:90004}@test ab_name={upper:name}@name
+				dilution_text=<={day} dilution_comparison=<= dilution_value={day} interpretation={value}@value`,
 		},
 		{
 			name: "antibiogram", menu: cultures,
 			columns: `patient=P{patient:20000}@patient sample_id=U{visit:6000} collected={taken}@time organism={organism}
 				antibiotic={code}@test result={value}@value`,
+		},
+		{
+			name: "antibiogram with concentrations", menu: cultures,
+			columns: `patient=P{patient:20000}@patient collected={taken}@time isolate={organism} antibiotic={name}@test
+				MIC=0.{day}5 SIR={value}@value`,
 		},
 		{
 			name: "specimens in words", menu: withUrine,

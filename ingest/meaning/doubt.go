@@ -31,7 +31,7 @@ func (a *Assignment) Doubts() (all []Doubt) {
 // Candidates returns the headings of the columns whose cells would allow a role that has no sure holder.
 func (a *Assignment) Candidates(role Role) (headings []string) {
 	for _, c := range a.columns {
-		isFree := a.roleOf(c) == NoRole || a.roleOf(c) == role
+		isFree := a.roleOf(c) == NoRole || a.roleOf(c) == role || a.roleOf(c) == TestName && role == Test
 		isLikely := role != Patient || c.mostly(identifierCell)
 		suits := c.suits(role) || role == Value && c.holdsCodes() // any words may be results
 		if isFree && isLikely && !c.isBlank() && suits && !c.words.identifies() {

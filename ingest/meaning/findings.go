@@ -2,6 +2,7 @@ package meaning
 
 import (
 	"regexp"
+	"slices"
 
 	"github.com/assaydb/assay/storage/word"
 )
@@ -16,6 +17,7 @@ var (
 		`^(отриц|полож|не обнаруж|обнаруж|следы|чувств|устойч|резист|αρνητ|θετικ|[阴阳陰陽]性|敏感|耐药|中介|耐性|感性)`)
 	organismCell = regexp.MustCompile(`(?i)coli\b|aureus|cocc(us|i)|klebsiella|pseudomonas|bacter|proteus|candida|` +
 		`salmonella|ha?emophilus|\bspp?\b`)
+	susceptibilityCell = regexp.MustCompile(`(?i)^([sir]$|suscept|sensi[bt]|interm|resist)`)
 	// flagCell matches what says whether a result lies in its range.
 	flagCell = regexp.MustCompile(`(?i)^(hh?|ll?|n|a|[↑↓*!]+|high|low|normal|abnormal|critical.*)$`)
 )
@@ -88,6 +90,9 @@ func (a *Assignment) findTestOfWords() {
 		return
 	}
 	a.choose(Test, rate)
+	if name := a.holders[TestName]; a.holders[Test] == nil && name != nil && variety(name) > 0 {
+		a.give(Test, name, byValues)
+	}
 	if a.holders[Test] == nil {
 		a.holders[Test] = held
 		return
@@ -98,10 +103,10 @@ func (a *Assignment) findTestOfWords() {
 	}
 }
 
-// findOrganism follows the names of organisms under any heading.
+// findOrganism follows the names of organisms under any heading, in a file with susceptibilities.
 func (a *Assignment) findOrganism() {
-	if value := a.holders[Value]; a.holders[Test] == nil && value != nil && value.holdsNumbers() {
-		return // the organisms may be the tests, as in a count of colonies
+	if !slices.ContainsFunc(a.columns, func(c *column) bool { return c.mostly(susceptibilityCell) }) {
+		return // the organisms may be the tests, as in a panel of PCRs
 	}
 	a.choose(Organism, func(c *column) float64 {
 		if share := c.share(organismCell); share > 0.5 && !c.words.HasAny(word.Comment) {
@@ -110,4 +115,21 @@ func (a *Assignment) findOrganism() {
 		return 0
 	})
 	a.basis[Organism] = byWords
+}
+
+// preferSusceptibilities makes S, I and R the results of a culture, unless a heading plainly names another column. Every
+// antibiotic has those, while only some have a concentration. A sign then belongs to that concentration.
+func (a *Assignment) preferSusceptibilities() {
+	if a.holders[Organism] == nil {
+		return
+	}
+	if held := a.holders[Value]; held == nil || !a.declared[Value] && a.basis[Value] != byWords {
+		a.holders[Value] = nil
+		if a.findWordResults(); a.holders[Value] == nil {
+			a.holders[Value] = held
+		}
+	}
+	if value := a.holders[Value]; value != nil && value.share(numberCell) == 0 && value.holdsFindings() {
+		a.holders[Sign] = nil
+	}
 }

@@ -24,6 +24,8 @@ func (a *Assignment) guessByValues() {
 	a.guess(Sign, func(c *column) bool { return c.holdsSigns(1) })
 	a.guess(Unit, func(c *column) bool { return c.share(unitCell) > 0.4 })
 	a.findStatus()
+	a.findOrganism()
+	a.preferSusceptibilities()
 	a.guess(Range, func(c *column) bool { return 2*len(c.counts) <= c.filled })
 	if a.holders[Range] == nil {
 		a.judgeLimits()
@@ -33,7 +35,6 @@ func (a *Assignment) guessByValues() {
 		a.holders[Range] = nil
 	}
 	a.findWordResults()
-	a.findOrganism()
 	a.judgeValue()
 	a.judgeTest()
 	a.findTestOfWords()

@@ -99,7 +99,7 @@ func (a *Assignment) mayBeTest(c *column) bool {
 		return false
 	}
 	return ofTests.HasAll(words) && !c.isBlank() && c.holdsCodes() && c.words.score(Value)*c.share(numberCell) < 0.3 &&
-		!c.holdsRanges() && !c.mostly(unitCell) && c.shareEqual(a.holders[Value]) < 0.5
+		!c.holdsRanges() && !c.mostly(unitCell) && !c.holdsFindings() && c.shareEqual(a.holders[Value]) < 0.5
 }
 
 // judgeTest replaces the test that the headings suggest if the cells speak for another column.

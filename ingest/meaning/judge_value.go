@@ -40,7 +40,8 @@ func (c *column) beside(other, signs *column) (more, clashes int) {
 func (a *Assignment) judgeValue() {
 	for _, c := range a.free() {
 		value, isNamed := a.holders[Value], c.words.score(Value) > 0
-		if value == nil || value.isTyped() || !isNamed && !c.words.saysNothing() {
+		isOfCulture := value != nil && a.holders[Organism] != nil && value.holdsFindings() // c may be the concentration
+		if value == nil || value.isTyped() || isOfCulture || !isNamed && !c.words.saysNothing() {
 			continue
 		}
 		more, clashes := c.beside(value, a.holders[Sign])

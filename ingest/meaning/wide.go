@@ -101,7 +101,8 @@ func (a *Assignment) isTest(c *column) bool {
 // isLong reports whether the file's test and value account for the columns that could be tests.
 func (a *Assignment) isLong(tests []*column) bool {
 	test, value := a.holders[Test], a.holders[Value]
-	if test != nil && a.declared[Test] || value != nil && a.declared[Value] {
+	namesAntibiotics := test != nil && a.holders[Organism] != nil && len(test.counts) > 1 && a.basis[Test] == byWords
+	if test != nil && a.declared[Test] || value != nil && a.declared[Value] || namesAntibiotics {
 		return true
 	}
 	unused := slices.DeleteFunc(slices.Clone(tests), func(c *column) bool { return a.roleOf(c) != NoRole })

@@ -18,12 +18,15 @@ import (
 const Unsure = "it may be one, or say something about the patient"
 
 var (
-	fourDigitCell = regexp.MustCompile(`^\d{4}$`)
+	manyDigitsCell = regexp.MustCompile(`^(\D*\d){5}`)
+	fourDigitCell  = regexp.MustCompile(`^\d{4}$`)
+
+	amountHeading = regexp.MustCompile(`(?i)\pL ?#|# ?\pL|^cd ?\d|^pt\b`)
 
 	// These match the letters of a heading.
 	measuredHeading = regexp.MustCompile(`weight|height|count|fasting|pregnancy`)
 	studyHeading    = regexp.MustCompile(`^(outcome|target|selector|dataset|cohort|arm|race|ethnicity|country|` +
-		`language|religion|occupation|priority|floor|rack|position|tube)$|diagnos|insur|death|died|surviv`)
+		`language|religion|occupation|priority|floor|rack|position|tube)$|diagnos|insur|itude$|death|died|surviv`)
 )
 
 // NoTest says why the column at an index of a wide file is no test. It must follow TestColumns, and is empty for a test
@@ -50,8 +53,8 @@ func (a *Assignment) whyNoTest(c *column) string {
 		return ""
 	case c.isNamedOtherwise(), c.words.identifies(), c.words.HasAny(word.Comment | word.Method | word.Flag | word.Unit):
 		return "its heading names something else"
-	case c.isBlank() && c.words.HasAny(word.Time|word.Sampling|word.ID|word.Patient) && !c.isBlankAbbreviation():
-		return "its heading names something else"
+	case c.isBlank() && (c.mayNameRecord() || c.words.HasAny(word.Time|word.Sampling) && !c.isAbbreviation()):
+		return Unsure
 	case c.isBlank(): // nobody has had that test this month
 		return ""
 	case c.holdsSpecimens():
@@ -68,8 +71,8 @@ func (a *Assignment) whyNoTest(c *column) string {
 // each line may be counts of cells.
 func (a *Assignment) describesLine(c *column) bool {
 	switch role := a.roleOf(c); role {
-	case Patient, SampleID, Time, Clock, Status, Organism:
-		return !c.isBlankAbbreviation()
+	case Patient, SampleID, Time, Clock, Status, Organism: // "HIV status" is a test
+		return !c.holdsFindings() && !(c.isBlank() && c.isAbbreviation())
 	case ResultID:
 		return a.Named(role) != ""
 	default:
@@ -98,7 +101,14 @@ func (c *column) isAbbreviation() bool {
 	return len(letters) <= maxLetters && !isPlain && !c.words.HasAny(word.ID|word.Contact|word.CivilNumber|word.Town)
 }
 
-func (c *column) isBlankAbbreviation() bool { return c.isBlank() && c.isAbbreviation() }
+// mayNameRecord reports whether some word of a heading speaks of a person or a number, as in "Mother's PIN" and "Fee
+// code". The # of NEUT# and the CD of CD4 do not.
+func (c *column) mayNameRecord() bool {
+	const ofRecords = word.ID | word.Code | word.Visit | word.Order | word.Town | word.Contact | word.CivilNumber |
+		word.Sex | word.Ward | word.Birth | word.Patient | word.Person | word.Address
+	isAmount := c.words.HasAny(word.Numeral) && !c.words.HasAny(ofRecords&^word.ID) || amountHeading.MatchString(c.Heading)
+	return c.words.HasAny(ofRecords) && !isAmount && !c.isAbbreviation()
+}
 
 // isNamedOtherwise reports whether a heading speaks of the patient, the stay or the sample, and of nothing unknown.
 func (c *column) isNamedOtherwise() bool {
@@ -127,10 +137,6 @@ func (a *Assignment) describesAnother(c *column) bool {
 }
 
 func (a *Assignment) whyNumbersAreNoTest(c *column) string {
-	// An ID in a heading may be the # of NEUT#, or the "no" of a test for nitric oxide.
-	const ofPeople = word.Age | word.Sex | word.Ward | word.Birth
-	const ofRecords = word.ID | word.Code | word.Visit | word.Order | word.Town | word.Contact | word.CivilNumber
-	isAmount := c.words.HasAny(word.Numeral) || strings.Contains(c.Heading, "#") && len(c.words.Unknown) > 0
 	switch {
 	case c.hasUnitInHeading() && !c.words.HasAny(word.Age):
 		return ""
@@ -140,11 +146,9 @@ func (a *Assignment) whyNumbersAreNoTest(c *column) string {
 		return ""
 	case c.countsRows():
 		return "it counts the lines"
-	case c.words.HasAny(ofPeople|ofRecords) && !isAmount && !c.isAbbreviation():
-		return "its heading names something else"
 	case a.isOfPatient(c):
 		return "each patient has one whole number in it"
-	case c.mayBeIdentifiers(), c.mayBeCategories():
+	case c.mayNameRecord(), c.mayBeIdentifiers(), c.mayBeCategories():
 		return Unsure
 	}
 	return ""
@@ -190,8 +194,9 @@ func (c *column) mayBeCategories() bool {
 	return len(c.counts) <= maxValues && minRepeats*len(c.counts) <= c.filled
 }
 
-// mayBeIdentifiers tells long numbers of one length from counts of cells, which are rounded or differ in length.
+// mayBeIdentifiers tells long numbers from counts of cells or viruses, which are rounded or span several magnitudes.
 func (c *column) mayBeIdentifiers() bool {
+	const maxLengths = 3
 	lengths, round := map[int]bool{}, 0
 	for cell := range c.counts {
 		lengths[len(cell)] = true
@@ -200,6 +205,6 @@ func (c *column) mayBeIdentifiers() bool {
 		}
 	}
 	isSerial := c.share(fourDigitCell) == 1 && len(c.counts) == c.filled && c.filled >= 4*minRows
-	isCount := 10*round > 9*len(c.counts) || len(lengths) > 2 || len(lengths) == 2 && !lengths[8] && !lengths[10]
-	return (isSerial || c.mostly(longNumberCell)) && !isCount
+	isCount := 10*round > 9*len(c.counts) || len(lengths) > maxLengths
+	return (isSerial || c.mostly(manyDigitsCell)) && !isCount
 }

@@ -146,7 +146,7 @@ var wordsByConcept = map[Concepts]string{
 	Kind:            "type typ tipo art category class",
 	Method:          "method methode metodo",
 	Specimen | Kind: "material materiale materiaal biomaterial",
-	Organism:        "organism microorganism pathogen bacteria bacterium species erreger keim germe germen microorganismo",
+	Organism:        "organism microorganism pathogen species erreger keim germe germen microorganismo",
 	Original:        "source original orig raw lborres lborresu lbornrlo lbornrhi",
 	Other: "critical crit panic alarm alert detection lod loq previous prev prior vorwert delta death died " +
 		"discharge entlassung export created updated modified year month row line zeile count weight height dose " +

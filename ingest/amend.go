@@ -92,6 +92,9 @@ func (ld *load) refuseStrayCorrections(snap *catalog.Snapshot, t *schema.Table, 
 	}
 
 	earlier := snap.Slot(t.ID, r.Source, r.Period)
+	if r.Period == "" { // a split has yet to find the period
+		earlier = snap.LiveDeliveries(t.ID, r.Source)
+	}
 	for _, h := range snap.HeldOf(t.ID) {
 		if d := &h.Delivery; !h.Rejected && d.Source == r.Source && calendar.Same(d.Period, r.Period) {
 			earlier = append(slices.Clip(earlier), d)

@@ -145,3 +145,23 @@ func (c *conversion) checkOverlap(ctx context.Context, others []*catalog.Deliver
 	}
 	return c.checkAmendedCount(others)
 }
+
+// checkStillOpen refuses to approve a held correction if one of its lines has been corrected again meanwhile.
+func (l *Loader) checkStillOpen(ctx context.Context, snap *catalog.Snapshot, held *catalog.Delivery) error {
+	if held.Amends.IsZero() {
+		return nil
+	}
+	others := snap.Amendments(snap.AfterMoves(held.Amends))
+	all, err := l.writer.Receipts().Amendments(ctx, append([]*catalog.Delivery{held}, others...))
+	if err != nil {
+		return err
+	}
+	for _, other := range all[1:] {
+		if line := other.Lines.FirstCommon(all[0].Lines); line != 0 {
+			return errs.New(errs.Conflict, "amends-repeated", "delivery %s has corrected rejected line %d since "+
+				"delivery %s was held", other.ID, line, held.ID).
+				WithHint("decline the held correction; its other lines stay open, and can be corrected again")
+		}
+	}
+	return nil
+}

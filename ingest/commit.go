@@ -28,6 +28,13 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	if c.unshelved != nil {
 		return c.commitInTurn(ctx)
 	}
+	if c.dependsOnPeriod() {
+		release, err := c.ld.lock(ctx, c.ld.req.periodKey())
+		if err != nil {
+			return nil, err
+		}
+		defer release()
+	}
 	return c.commitDraft(ctx)
 }
 
@@ -149,6 +156,10 @@ func (c *conversion) propose(
 	if ld.heals != nil {
 		return ld.proposeHealing(ctx, tx, cmd, r)
 	}
+	if c.outcome == undecided && !ld.snapshot().ExcludesLastRelease() { // a sender must not raise the format level
+		return nil, errs.New(errs.Conflict, "period-loaded", "%s", hold).
+			WithHint("nothing was loaded; such a file can wait only once the cluster is at the newest format level")
+	}
 	if hold != "" {
 		return ld.proposeHold(ctx, tx, cmd, r, hold)
 	}
@@ -190,14 +201,14 @@ func (c *conversion) command(r *Receipt, segments []schema.Segment) *catalog.Com
 	d := r.Delivery(target.Table.ID)
 	d.Options = ld.options
 	d.Amends = ld.req.Amends
-	d.Append = ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero()
+	d.Append = ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero() || c.outcome == addsToPeriod
 	d.Screened = c.intake.Screened
 	d.Export = ld.exportPeriod()
 	d.Reinstates = target.Table.HasKey() && ld.req.reinstates()
 
 	cmd := &catalog.CommitDelivery{
-		Delivery: d, Segments: segments, Replace: ld.req.replaces(), Force: ld.req.Force,
-		Expect: target.Version, StartedAt: ld.startedAt(),
+		Delivery: d, Segments: segments, Replace: ld.req.replaces() && c.outcome == replacesPeriod,
+		Force: ld.req.Force, Expect: target.Version, StartedAt: ld.startedAt(),
 	}
 	if target.Changed {
 		cmd.Table = target.Table

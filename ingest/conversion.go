@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/write"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 )
 
@@ -56,6 +57,12 @@ type conversion struct {
 	tests     *drift.Summary    // set by judge
 	exposed   uint32            // set by judge: the ID of another column that may hold the patients
 	complete  bool              // the whole file was read
+
+	// These are for a file whose period may have other files; see replace.go.
+	hasReadPeriod bool
+	overlap       *check.Overlap      // may be nil
+	replaced      []*catalog.Delivery // set by judge
+	outcome       outcome             // likewise
 
 	rejects   reject.Log
 	diagnosis *advise.Diagnosis
@@ -227,6 +234,10 @@ func (c *conversion) nextChunk(ctx context.Context) (*rows.Chunk, error) {
 
 // nextBatch is the storage.Stream of the converted rows.
 func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
+	if !c.hasReadPeriod {
+		c.hasReadPeriod = true
+		c.readPeriod(ctx)
+	}
 	for ctx.Err() == nil {
 		chunk, err := c.nextChunk(ctx)
 		if err != nil {
@@ -270,6 +281,7 @@ func (c *conversion) describeChunk(chunk *rows.Chunk, hasOutside bool) {
 	b := chunk.Result.Batch
 	spread.All(b.Len, func() { c.roles.Add(&chunk.Chunk, chunk.Result) }, func() {
 		c.repeats.Add(b, hasOutside)
+		c.overlap.Add(b)
 		c.list.Add(b)
 		c.months.Add(b)
 	})

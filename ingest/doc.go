@@ -9,6 +9,7 @@
 //	key_load.go     compare the keys, if the table has one      keys; key_generate.go if the file has none
 //	receipt.go      describe the file                           receipt
 //	judge.go        look for findings that hold it              check, finding
+//	replace.go      ask before its period loses results         check
 //	commit.go       seal, replicate, and commit or hold it      write, txn
 //
 // The other files vary that path (split.go, rolling.go, amend.go, heal.go, rehearse.go), or handle a file's delivery

@@ -46,6 +46,7 @@ func (ld *load) proposeHold(
 	}
 
 	r.State, r.HeldFor, r.CatalogIndex = receipt.StateHeld, reason, res.Index
+	r.NeedsMode = cmd.IsUndecided()
 	if ld.req.within == nil {
 		ld.loader.cfg.Logger.Info("delivery held", "delivery", ld.id, "table", r.Table, "rows", r.Accepted,
 			"rejected", r.Rejected, "bytes", r.BytesIn)
@@ -65,7 +66,31 @@ func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string, cho
 	}
 	failpoint.Hit("approve/checked")
 	cmd := &catalog.DecideDelivery{Delivery: delivery, Approve: true, By: by, At: time.Now().UnixMicro()}
+	if h, held := l.cfg.Catalog.Snapshot().Held(delivery); held && !h.Rejected {
+		if err := checkMode(h, choices.Mode); err != nil {
+			return nil, err
+		}
+		cmd.Replace = h.IsUndecided() && choices.Mode == "replace"
+	}
 	return l.decide(ctx, cmd, choices)
+}
+
+// checkMode demands the answer to "add or replace?" from the approval of an undecided delivery. Any other delivery
+// keeps the mode with which it was sent.
+func checkMode(h *catalog.Held, given string) error {
+	mode, err := ParseMode(given)
+	switch {
+	case err != nil:
+		return err
+	case h.IsUndecided() && mode == ModeDefault:
+		return errs.New(errs.Conflict, "period-loaded", "add or replace? delivery %s lacks results that its period has",
+			h.Delivery.ID).
+			WithHint("approve it with mode=append to keep both, or with mode=replace to drop the earlier results")
+	case !h.IsUndecided() && mode != ModeDefault && h.Replace != (mode == ModeReplace):
+		return errs.New(errs.Invalid, "bad-parameter", "delivery %s was not sent with mode=%s", h.Delivery.ID, given).
+			WithHint("approve it without a mode, or decline it and send the file again")
+	}
+	return nil
 }
 
 func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
@@ -82,6 +107,9 @@ func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
 			return errs.As(err).WithHint("decline the declaration")
 		}
 	}
+	if err := l.checkStillOpen(ctx, snap, &h.Delivery); err != nil {
+		return err
+	}
 	if err := l.writer.Receipts().CheckStillUntyped(ctx, h.NewDefinition()); err != nil {
 		return err
 	}
@@ -91,7 +119,7 @@ func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
 	return l.maskNewColumns(ctx, l.writer.Snapshot(), h.NewDefinition())
 }
 
-// verifyHeld checks a held delivery's files, which may be old and are not mirrored yet.
+// verifyHeld checks a held delivery's files, which may be old.
 func (l *Loader) verifyHeld(ctx context.Context, h *catalog.Held) (err error) {
 	fail := func(e error) {
 		if e != nil && err == nil {

@@ -82,7 +82,7 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 		part.rehearsed = file.AsRehearsed(r)
 	}
 
-	c.warnOfLosses(ctx, file, checks, c.replacedDeliveries(snap), r)
+	c.judgeReplacement(ctx, file, r)
 	file.WarnOfRoles(r)
 	file.FindEmpty(r)
 	c.warnOfRepeats(ctx, snap, r)
@@ -153,23 +153,4 @@ func (c *conversion) recordApprovals(record *receipt.StoredRecord, approvals *ch
 		i := t.Table.Column(u.Column)
 		record.Notation[u.Column] = receipt.NotationFrom(t.Forms[i], t.Table.Columns[i].Type, receipt.BasisDeclared)
 	}
-}
-
-// replacedDeliveries lists the live deliveries whose place this load takes.
-func (c *conversion) replacedDeliveries(snap *catalog.Snapshot) (all []*catalog.Delivery) {
-	req, table := c.ld.req, c.target.Table
-	switch {
-	case !req.replaces() || c.ld.heals != nil:
-	case req.named():
-		for _, slot := range append([]catalog.Slot{req.slot()}, c.ld.stale...) {
-			all = append(all, snap.Slot(table.ID, slot.Source, slot.Period)...)
-		}
-	case table.Reference:
-		for d := range snap.Deliveries(table.ID) {
-			if d.Removed == 0 {
-				all = append(all, new(*d))
-			}
-		}
-	}
-	return all
 }

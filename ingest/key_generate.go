@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -21,7 +22,8 @@ import (
 )
 
 // A source without result numbers delivers to a table with a key by missing_key=generate. Each row gets a random key,
-// so the source's files behave as in a table without one. Every key that could be computed again does harm:
+// so the source's files behave as in a table without one. Only a row that its period has already, with the same cells,
+// gets the key of that row, and so counts once. Every key that could be computed again does harm:
 //
 //   - A hash of the row, or of the file, lets a reader who sees the other cells try out patient numbers.
 //   - A hash without the patient merges two patients who have the same result on one day.
@@ -29,22 +31,65 @@ import (
 //     it also reveals the order of their numbers.
 
 // lossesWithoutKey is what a sender must know of generated keys.
-const lossesWithoutKey = "a later line or file cannot amend or withdraw a result, and one that is sent twice counts " +
-	"twice"
+const lossesWithoutKey = "a later line or file cannot amend or withdraw a result, and one that is sent again in " +
+	"another period, or with other cells, counts twice"
 
 // keyGenerator fills one column with keys such as 5e0c7a31-9b04d2c6e1f87a3350cd.
 type keyGenerator struct {
 	column int
 	prefix string // of the whole file, so that the statistics of other deliveries rule its keys out
+
+	cells      []int               // the ordinals of the other columns
+	known      map[uint64][]string // the keys of the period's rows that the file has not repeated yet, by their cells
+	knownCount int
+	hasher     check.RowHasher
 }
+
+// maxKnownKeys bounds keyGenerator.known to about 30 MB. In a larger period, warnOfRepeats finds the other repeats.
+const maxKnownKeys = 1 << 18
 
 const (
 	keyPrefixBytes = 4
 	keyRandomBytes = 10 // two of a file's 100 million rows collide with a chance of 1 in 200 million
 )
 
-func newKeyGenerator(column int) *keyGenerator {
-	return &keyGenerator{column: column, prefix: hex.EncodeToString(randomBytes(keyPrefixBytes)) + "-"}
+func newKeyGenerator(t *schema.Table, column int) *keyGenerator {
+	g := &keyGenerator{
+		column: column, prefix: hex.EncodeToString(randomBytes(keyPrefixBytes)) + "-", known: map[uint64][]string{},
+	}
+	for at := range t.Columns {
+		if at != column {
+			g.cells = append(g.cells, at)
+		}
+	}
+	return g
+}
+
+// deliveriesToRecognize lists the deliveries whose keys the file's rows may take. A corrected line is not compared with
+// its own file, in which two identical lines are two results.
+func (c *conversion) deliveriesToRecognize(snap *catalog.Snapshot) []*catalog.Delivery {
+	if _, offline := c.ld.loader.cfg.Store.(noStore); c.generated == nil || offline {
+		return nil
+	}
+	amended := c.ld.amended
+	return slices.DeleteFunc(c.liveInPeriod(snap), func(d *catalog.Delivery) bool {
+		return amended != nil && (!d.Amends.IsZero() || d.LoadedAt <= amended.LoadedAt.UnixMicro())
+	})
+}
+
+// recall reads the keys of a delivery, unless there are too many.
+func (g *keyGenerator) recall(
+	ctx context.Context, rows stored.Rows, snap *catalog.Snapshot, t *schema.Table, d *catalog.Delivery,
+) error {
+	if int64(g.knownCount)+d.Rows > maxKnownKeys {
+		return nil
+	}
+	return rows.ReadCurrent(ctx, snap, t, d, append([]int{g.column}, g.cells...), func(b *batch.Batch) {
+		for row, hash := range g.hasher.Hash(b, g.cells) {
+			g.known[hash] = append(g.known[hash], string(b.Cols[g.column].Bytes(row)))
+		}
+		g.knownCount += b.Len
+	})
 }
 
 func randomBytes(n int) []byte {
@@ -59,8 +104,19 @@ func (g *keyGenerator) fill(r *convert.Result) {
 		return
 	}
 	keys, key := batch.NewBuilder(schema.TypeVarchar, r.Batch.Len), []byte(g.prefix)
-	for random := range slices.Chunk(randomBytes(r.Batch.Len*keyRandomBytes), keyRandomBytes) {
-		key = hex.AppendEncode(key[:len(g.prefix)], random)
+	random := randomBytes(r.Batch.Len * keyRandomBytes)
+	var hashes []uint64
+	if g.knownCount > 0 {
+		hashes = g.hasher.Hash(r.Batch, g.cells)
+	}
+	for row := range r.Batch.Len {
+		if hashes != nil && len(g.known[hashes[row]]) > 0 {
+			known := g.known[hashes[row]]
+			keys.Bytes([]byte(known[0]))
+			g.known[hashes[row]] = known[1:]
+			continue
+		}
+		key = hex.AppendEncode(key[:len(g.prefix)], random[row*keyRandomBytes:][:keyRandomBytes])
 		keys.Bytes(key)
 	}
 	r.Batch.Cols[g.column] = keys.Finish()
@@ -101,7 +157,7 @@ func (c *conversion) resolveMissingKey() error {
 		return errMissingKey(t, at, "; if the source has no such numbers, send the file with missing_key=generate "+
 			"once a steward has run: "+retype.Command(t))
 	case isAllowed:
-		c.generated = newKeyGenerator(at)
+		c.generated = newKeyGenerator(t, at)
 		return nil
 	case ld.amended != nil:
 		return errMissingKey(t, at, "")
@@ -182,24 +238,4 @@ func (c *conversion) hasRowsOf(before *Receipt) bool {
 		now.Columns = slices.DeleteFunc(now.Columns, func(column receipt.Column) bool { return column.Name == name })
 	}
 	return sameRows(before, now)
-}
-
-// warnOfLosses warns of what the file lacks of the deliveries that it replaces. A DELETE outlasts its file only by its
-// keys, so if either side's are generated, the replacement is judged as in a table without a key.
-func (c *conversion) warnOfLosses(
-	ctx context.Context, file *check.File, checks check.Checks, old []*catalog.Delivery, r *Receipt,
-) {
-	wasEditedUnderGeneratedKeys := func(d *catalog.Delivery) bool {
-		if d.Changed.IsZero() || !file.Table.HasKey() {
-			return false
-		}
-		before, err := file.Receipts.Decode(ctx, d)
-		return err == nil && hasGeneratedKeys(before)
-	}
-	if c.generated != nil || slices.ContainsFunc(old, wasEditedUnderGeneratedKeys) {
-		file = new(*file)
-		file.Table = new(*file.Table)
-		file.Table.Key = schema.Key{}
-	}
-	file.WarnOfLosses(ctx, checks, old, r)
 }

@@ -47,18 +47,27 @@ func errSlotTaken(format string, args ...any) error {
 		WithHint("nothing was loaded; leave the header out to replace that delivery")
 }
 
-// commitDelivery commits a delivery with tx. Under Request.OnlyNew, the commit expects the version of the source that
-// was checked, so that of two senders at different nodes only one succeeds.
+// commitDelivery commits a delivery with tx. If it matters what the slot has, the commit expects the version of the
+// source that was checked, so that of two senders at different nodes only one succeeds.
 func (c *conversion) commitDelivery(ctx context.Context, tx *txn.Tx, d txn.Delivery) (catalog.Result, error) {
 	ld, t := c.ld, c.target.Table
 
 	// The catalog refuses a second creation of a table, and the comparison of keys expects that version already.
 	isGuarded := c.target.Version == 0 || t.HasKey() || ld.req.within != nil
-	needsVersion := ld.req.OnlyNew && !isGuarded
+	mayBeOvertaken := c.dependsOnPeriod() && ld.durability.Clustered && !isGuarded
+	needsVersion := ld.req.OnlyNew && !isGuarded || mayBeOvertaken
+	isUnseen := func(d *catalog.Delivery) bool {
+		return !slices.ContainsFunc(c.replaced, func(seen *catalog.Delivery) bool { return seen.SHA256 == d.SHA256 })
+	}
 	for attempt := 1; ; attempt++ {
 		snap := ld.snapshot()
 		if err := ld.checkOnlyNew(snap); err != nil {
 			return catalog.Result{}, err
+		}
+		if mayBeOvertaken && slices.ContainsFunc(c.otherFiles(c.liveInPeriod(snap)), isUnseen) {
+			return catalog.Result{}, errs.New(errs.Unavailable, "period-loaded",
+				"another file for period %q has arrived during this load", ld.req.Period).
+				WithHint("nothing was loaded; send the file again")
 		}
 		if !needsVersion {
 			return tx.CommitDelivery(ctx, d)

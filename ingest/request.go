@@ -16,7 +16,7 @@ type Mode uint8
 
 // The modes.
 const (
-	ModeDefault Mode = iota // replace when the slot is named, else append
+	ModeDefault Mode = iota // replace a named slot unless that drops results (see replace.go), else append
 	ModeReplace
 	ModeAppend
 )
@@ -50,6 +50,7 @@ type Request struct {
 	Ack       write.Ack
 	Rehearse  bool // check everything, commit nothing
 	FromInbox bool // whoever has put the file there is not the principal
+	HasRival  bool // another object of that inbox has the same slot, so only Mode may replace it
 	Spool     bool // keep the whole file until it is examined, even for a declared table
 	Remember  bool // apply Options.Columns to the source's later files with the same header
 

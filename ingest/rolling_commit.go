@@ -199,6 +199,6 @@ func (ld *load) commitMonths(ctx context.Context, tx *txn.Tx, t *schema.Table, o
 			r.CatalogIndex = ld.sender.Index(res.Index)
 		}
 	}
-	l.cfg.Logger.Info("rolling export loaded", "delivery", ld.id, "table", ld.req.Table, "months", out.Loaded)
+	l.cfg.Logger.Info("rolling export loaded", "delivery", ld.id, "table", ld.req.Table, "months", out.Loaded+out.Held)
 	return nil
 }

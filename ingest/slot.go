@@ -46,7 +46,7 @@ func (ld *load) resolveSlot(snap *catalog.Snapshot, table *schema.Table) {
 }
 
 // checkSlot refuses, or warns about, a load that would count rows twice.
-func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) error {
+func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 	req, table := c.ld.req, c.target.Table
 	if !req.Amends.IsZero() {
 		return nil
@@ -62,7 +62,7 @@ func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) erro
 		c.target.Warnings = append(c.target.Warnings, sources.Question(snap, req.Source)...)
 	}
 	if req.part != nil {
-		if err := c.checkPart(ctx, snap); err != nil || req.isRolling() {
+		if err := c.checkPart(snap); err != nil || req.isRolling() {
 			return err
 		}
 	}

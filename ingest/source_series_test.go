@@ -240,13 +240,7 @@ func TestReplacementIsCompared(t *testing.T) {
 		}
 		got := r.mustSend("t", file, january)
 		wantMention(t, got.Losses[0].Check, check)
-		wantMention(t, got.Warnings[0], "mode=append", "assay delivery revert "+got.DeliveryID.String())
-		must(r.loader.Revert(t.Context(), got.DeliveryID, txn.Choices{}))
-
-		r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: `{"on_breach":"hold"}`})
-		if got := r.mustSend("t", file+"b,\n", january); got.State != receipt.StateHeld || len(r.rows("t")) != 19 {
-			t.Errorf("%s is not held: %q", check, got.Warnings)
-		}
+		wantMention(t, got.Warnings[0], "mode=append")
 	}
 }
 

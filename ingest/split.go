@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
@@ -27,6 +28,7 @@ const MaxParts = 500
 type Split struct {
 	Files      []PartOutcome `json:"files"` // by period
 	Loaded     int           `json:"loaded"`
+	Held       int           `json:"held"`
 	Duplicates int           `json:"duplicates"`
 	Failed     int           `json:"failed"`
 	NotRead    []string      `json:"not_read,omitempty"` // documents, and sheets with another header
@@ -288,28 +290,30 @@ func (s *splitting) checkNames() error {
 }
 
 func (s *splitting) load(ctx context.Context, p *part) PartOutcome {
-	var receipt *Receipt
+	var r *Receipt
 	err := p.err
 	if err == nil && !p.LeftOut {
 		req := *p.survey.ld.req // with the defaults of the source's mapping
 		req.Period, req.Mode, req.Rehearse, req.part = p.Period, s.req.Mode, s.req.Rehearse, p
-		if slices.Contains(s.opts.Append, p.Period) {
-			req.Mode = ModeAppend
-		}
 		p.mayReplace = func(period string) bool {
 			return s.req.Mode == ModeReplace || slices.Contains(s.opts.Replace, period)
 		}
+		if slices.Contains(s.opts.Append, p.Period) {
+			req.Mode = ModeAppend
+		} else if req.Mode == ModeDefault && p.mayReplace(p.Period) {
+			req.Mode = ModeReplace
+		}
 		req.within = s.req.within
 		if s.rolling { // the whole file has one entry in the audit log
-			receipt, err = s.loader.runLoad(ctx, &req)
+			r, err = s.loader.runLoad(ctx, &req)
 		} else {
-			receipt, err = s.loader.Load(ctx, &req)
+			r, err = s.loader.Load(ctx, &req)
 		}
 	}
 
 	out := PartOutcome{Name: strings.Join(p.Names, " + "), Part: p.Part}
 	if out.Err = err; err == nil {
-		out.Receipt = receipt
+		out.Receipt = r
 	} else if e := errs.As(err); e != nil {
 		out.Problem = &PartProblem{e.Code, e.Detail, cmp.Or(e.Hint, remedy.For(e.Code))}
 	} else {
@@ -325,6 +329,8 @@ func (s *Split) add(o PartOutcome) {
 	case o.Problem != nil:
 		s.Failed++
 	case o.Receipt == nil:
+	case o.Receipt.State == receipt.StateHeld:
+		s.Held++
 	case o.Receipt.Duplicate:
 		s.Duplicates++
 	default:

@@ -25,12 +25,12 @@ import (
 type part struct {
 	Part
 	survey     *survey
-	groups     []int    // indexes into survey.groups; nil for the whole file
-	err        error    // why it cannot be loaded
-	export     string   // the period of the rolling export that it is a month of
-	months     []string // all those of that export
-	heldFor    string   // why that export is held
-	mayReplace func(period string) bool
+	groups     []int                    // indexes into survey.groups; nil for the whole file
+	err        error                    // why it cannot be loaded
+	export     string                   // the period of the rolling export that it is a month of
+	months     []string                 // all those of that export
+	heldFor    string                   // why that export is held
+	mayReplace func(period string) bool // the sender has said so
 
 	after     []check.Rehearsed   // the parts that were rehearsed before it
 	compared  *receipt.Comparison // of a rolling export's month, before all were held
@@ -230,23 +230,19 @@ func (p *part) describeCut(r *Receipt) {
 }
 
 // checkPart refuses what a load with an explicit period would only warn of, because here nobody has named the period.
-func (c *conversion) checkPart(ctx context.Context, snap *catalog.Snapshot) error {
+func (c *conversion) checkPart(snap *catalog.Snapshot) error {
 	req, table := c.ld.req, c.target.Table
 	p := req.part
 	if in := c.reader.Counts.Lines(); in != p.Records {
 		return errs.New(errs.Internal, "not-conserved", "BUG: the part has %d records, %d were read", p.Records, in)
 	}
 
-	held := c.heldRivals(snap)
-	p.ExistingRows, p.HeldFiles = c.existingRows(snap, held), len(held)
-	if p.ExistingRows != nil && req.replaces() && !p.mayReplace(p.Period) {
-		e := errs.New(errs.Conflict, "period-loaded", "period %s already has a delivery of %s, which was kept",
-			p.Period, plural.Count(*p.ExistingRows, "row"))
-		if lost := c.fileToCheck(snap).Losses(ctx, c.replacedDeliveries(snap)); len(lost) > 0 {
-			return e.WithHint("replacing it would lose data (%s); send the whole period as a file of its own, or only "+
-				"its new rows with mode=append; a table with a key can merge them, with exports=rolling", lost[0].Text)
-		}
-		return e.WithHint("to replace it, add replace=%s", p.Period)
+	existing, held := c.otherFiles(c.liveInPeriod(snap)), c.otherFiles(c.heldInPeriod(snap))
+	if len(existing) == 0 {
+		existing = held
+	}
+	if p.ExistingRows, p.HeldFiles = nil, len(held); len(existing) > 0 {
+		p.ExistingRows = new(stored.AcceptedRows(existing))
 	}
 	if req.Force || req.isRolling() {
 		return nil
@@ -262,37 +258,7 @@ func (c *conversion) checkPart(ctx context.Context, snap *catalog.Snapshot) erro
 	}
 	if twice != "" {
 		return errs.New(errs.Conflict, "period-overlap", "%s; nothing was loaded", twice).
-			WithHint("revert that delivery first; force=1 loads both")
+			WithHint("revert that delivery first, or name its period in replace=; force=1 loads both")
 	}
 	return nil
-}
-
-// existingRows counts the rows of the live deliveries in the load's slot, or else of the held ones. It is nil for none.
-// A declaration that there is nothing to send does not count, since a file replaces it without any loss.
-func (c *conversion) existingRows(snap *catalog.Snapshot, held []*catalog.Delivery) *int64 {
-	table := c.target.Table.ID
-	var existing []*catalog.Delivery
-	for _, slot := range append([]catalog.Slot{c.ld.req.slot()}, c.ld.stale...) {
-		existing = append(existing, snap.Slot(table, slot.Source, slot.Period)...)
-	}
-	existing = slices.DeleteFunc(existing, stored.DeclaresEmptyPeriod)
-	if len(existing) == 0 {
-		existing = held
-	}
-	if len(existing) == 0 {
-		return nil
-	}
-	return new(stored.AcceptedRows(existing))
-}
-
-// heldRivals lists the other files that await approval in the load's slot.
-func (c *conversion) heldRivals(snap *catalog.Snapshot) (held []*catalog.Delivery) {
-	for _, h := range snap.HeldOf(c.target.Table.ID) {
-		d := &h.Delivery
-		isRival := !h.Rejected && d.Slot() == c.ld.req.slot() && d.SHA256 != c.ld.sha
-		if isRival && !stored.DeclaresEmptyPeriod(d) {
-			held = append(held, d)
-		}
-	}
-	return held
 }

@@ -15,6 +15,7 @@ import (
 
 func labRig(t *testing.T) *rig {
 	r := newRig(t, 0)
+	must(r.log.Propose(t.Context(), catalog.RaiseLevel(catalog.MaxLevel)))
 	r.create("t", []string{"id VARCHAR", "taken DATE", "v INT"}, nil, nil)
 	return r
 }
@@ -38,6 +39,8 @@ func (r *rig) wantSplit(file, query, want string) *ingest.Split {
 		switch {
 		case f.Problem != nil:
 			outcome = f.Problem.Code
+		case f.Receipt != nil && f.Receipt.NeedsMode && f.Receipt.State != "":
+			outcome = "undecided"
 		case f.Receipt != nil && f.Receipt.Duplicate:
 			outcome = "duplicate"
 		case f.Receipt != nil:
@@ -69,12 +72,12 @@ func TestSplitCountsNoRowTwice(t *testing.T) {
 		"2025-01:duplicate 2025-02:duplicate 2025-03:duplicate 2025-04:1")
 
 	changed := strings.NewReplacer(",1\n", ",7\n", ",3\n", ",8\n").Replace(quarter)
-	kept := r.wantSplit(changed, "", "2025-01:duplicate 2025-02:period-loaded 2025-03:period-loaded")
+	kept := r.wantSplit(changed, "", "2025-01:duplicate 2025-02:undecided 2025-03:undecided")
 	if rows := kept.Files[1].Part.ExistingRows; rows == nil || *rows != 1 {
 		t.Errorf("February's existing rows: %v", rows)
 	}
 	r.wantRows("t", quarterRows+"|e,2025-04-01,5")
-	r.wantSplit(changed, "replace=Feb 2025", "2025-01:duplicate 2025-02:1 2025-03:period-loaded")
+	r.wantSplit(changed, "replace=Feb 2025", "2025-01:duplicate 2025-02:1 2025-03:undecided")
 	r.wantSplit(changed, "mode=replace", "2025-01:duplicate 2025-02:duplicate 2025-03:1")
 	r.wantRows("t", "a,2025-02-01,7|b,2025-01-31,2|c,2025-03-01,8|d,2025-01-01,4|e,2025-04-01,5")
 }
@@ -86,7 +89,7 @@ func TestSplitOfAYearToDateFile(t *testing.T) {
 	r.wantSplit(january, "filename=ytd_2025-01.csv", "2025-01:2")
 	r.wantSplit(february, "filename=ytd_2025-02.csv", "2025-01:duplicate 2025-02:3")
 	r.wantSplit(february+"f,2025-03-01,6\n", "", "2025-01:duplicate 2025-02:duplicate 2025-03:1")
-	r.wantSplit(strings.Replace(february, ",1\n", ",9\n", 1), "", "2025-01:period-loaded 2025-02:duplicate")
+	r.wantSplit(strings.Replace(february, ",1\n", ",9\n", 1), "", "2025-01:undecided 2025-02:duplicate")
 	if rows := len(r.rows("t")); rows != 6 {
 		t.Errorf("%d rows", rows)
 	}
@@ -95,7 +98,7 @@ func TestSplitOfAYearToDateFile(t *testing.T) {
 func TestSplitAfterTheWholeFileWasLoaded(t *testing.T) {
 	r := labRig(t)
 	r.mustSend("t", quarter, "source=A&period=2025-01")
-	r.wantSplit(quarter, "", "2025-01:period-loaded 2025-02:period-overlap 2025-03:period-overlap")
+	r.wantSplit(quarter, "", "2025-01:period-overlap 2025-02:period-overlap 2025-03:period-overlap")
 	r.wantSplit(quarter, "mode=replace&dry_run=1", "2025-01:2 2025-02:1 2025-03:1")
 	r.wantSplit(quarter, "replace=2025-01", "2025-01:2 2025-02:1 2025-03:1")
 	r.wantRows("t", quarterRows)

@@ -48,7 +48,7 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 		if err := c.checkHealing(snap); err != nil || c.ld.heals == nil {
 			return nil, err
 		}
-	} else if err := c.checkSlot(ctx, snap); err != nil {
+	} else if err := c.checkSlot(snap); err != nil {
 		return nil, err
 	}
 	return nil, c.checkAmended(ctx, snap)

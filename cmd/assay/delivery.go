@@ -146,7 +146,10 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 	return cmd
 }
 
-type reusedFlag struct{ approves, mixUp, withCorrections bool }
+type reusedFlag struct {
+	approves, mixUp, withCorrections bool
+	mode                             string
+}
 
 func (f *reusedFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.approves, "approve-reused", false, "proceed even if a key then names another patient")
@@ -163,6 +166,9 @@ func (f *reusedFlag) query() string {
 	}
 	if f.withCorrections {
 		set = append(set, "with_corrections=1")
+	}
+	if f.mode != "" {
+		set = append(set, "mode="+url.QueryEscape(f.mode))
 	}
 	if len(set) == 0 {
 		return ""
@@ -221,6 +227,7 @@ func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
 	var reused reusedFlag
 	if verb == "approve" {
 		reused.addTo(cmd)
+		cmd.Flags().StringVar(&reused.mode, "mode", "", "append or replace, for a file that lacks its period's results")
 	}
 	if verb == "decline" {
 		verb = "reject" // the route has only this name

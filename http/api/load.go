@@ -15,6 +15,7 @@ const (
 type FormResult struct {
 	Files      []FileResult `json:"files"` // in form order
 	Loaded     int          `json:"loaded"`
+	Held       int          `json:"held"`
 	Duplicates int          `json:"duplicates"`
 	Failed     int          `json:"failed"`
 	NotRead    []string     `json:"not_read,omitempty"` // with split=: documents, and sheets with another header

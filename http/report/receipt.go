@@ -198,6 +198,14 @@ func nextSteps(r *ingest.Receipt) []string {
 		return []string{"Nothing was loaded, and the deleted rows are still gone. Check the warnings."}
 	case r.Rehearsal:
 		return []string{"Nothing was stored. To load the file, send it again without --dry-run or dry_run=1."}
+	case r.NeedsMode:
+		return []string{
+			"The rows are not visible yet, because the period has other results.",
+			"To add them: assay delivery approve --mode append " + id,
+			"To replace the period: assay delivery approve --mode replace " + id,
+			"To discard them: assay delivery decline " + id,
+			"Over HTTP, POST to /v1/deliveries/" + id + "/approve?mode=append. Or send the file again with a mode.",
+		}
 	case r.State == receipt.StateHeld:
 		why := r.HeldFor
 		if slices.ContainsFunc(r.Warnings, func(w string) bool { return strings.Contains(why, r.WithoutCells(w)) }) {

@@ -50,7 +50,11 @@ func Refusal(p *api.Problem) string {
 // Form describes the outcome of each file of a form.
 func Form(form *api.FormResult) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "%d loaded, %d already there, %d failed\n", form.Loaded, form.Duplicates, form.Failed)
+	fmt.Fprintf(&out, "%d loaded, ", form.Loaded)
+	if form.Held > 0 {
+		fmt.Fprintf(&out, "%d held, ", form.Held)
+	}
+	fmt.Fprintf(&out, "%d already there, %d failed\n", form.Duplicates, form.Failed)
 	for _, file := range form.Files {
 		fmt.Fprintf(&out, "\n%s: ", printable(file.Name))
 

@@ -71,7 +71,7 @@ func (h deliveryHandlers) routes() []route {
 			summary: "Approve a held delivery",
 			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
 			readable:  true,
-			params:    []string{"approve_reused", "mix_up", "format"},
+			params:    []string{"approve_reused", "mode", "mix_up", "format"},
 			request:   noBody(),
 			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
@@ -278,6 +278,7 @@ func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request, choice
 		return err
 	}
 
+	choices.Mode = paramsOf(r).text("mode")
 	receipt, err := h.loader.Approve(r.Context(), id, principalOf(r), choices)
 	if err != nil {
 		return err

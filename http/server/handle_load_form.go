@@ -260,9 +260,12 @@ func addFileResult(form *api.FormResult, name string, receipt *ingest.Receipt, e
 
 	file := api.FileResult{Name: name, Status: receiptStatus(receipt), Receipt: api.MustMarshal(receipt)}
 	form.Files = append(form.Files, file)
-	if receipt.Duplicate {
+	switch {
+	case file.Status == http.StatusAccepted:
+		form.Held++
+	case receipt.Duplicate:
 		form.Duplicates++
-	} else {
+	default:
 		form.Loaded++
 	}
 }

@@ -53,6 +53,7 @@ type Watch struct {
 
 	progress progress
 	seen     map[string]observation // versions not yet stable
+	loaded   map[slot][]string      // the keys of the loaded objects; nil until the current scan needs them
 
 	mu     sync.Mutex
 	listed listing
@@ -107,6 +108,7 @@ func (w *Watch) Scan(ctx context.Context) error {
 	}
 
 	w.tables = lake.Detector{Bucket: w.bucket, Allows: w.spec.allows}
+	w.loaded = nil
 	failpoint.Hit("inbox/listed")
 	for _, info := range found {
 		if err := ctx.Err(); err != nil {
@@ -257,6 +259,7 @@ func (w *Watch) load(ctx context.Context, o Object) error {
 	}
 	if err == nil {
 		o.State, o.Delivery, o.Error, o.Code = Loaded, receipt.DeliveryID, "", ""
+		w.noteLoaded(o.Key)
 		failpoint.Hit("inbox/loaded")
 		err := w.progress.save(ctx, o)
 		failpoint.Hit("inbox/recorded")
@@ -291,16 +294,16 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 		return nil, err
 	}
 
-	slot, _ := w.spec.pattern.Match(matchKey(o.Key))
+	named, _ := w.spec.pattern.Match(matchKey(o.Key))
 	req.Table, req.FileName = w.spec.Table, path.Base(matchKey(o.Key))
-	if slot.Source != "" {
-		req.Source = slot.Source
+	if named.Source != "" {
+		req.Source = named.Source
 	}
-	if slot.Period != "" {
-		req.Period = slot.Period
+	if named.Period != "" {
+		req.Period = named.Period
 	}
 
-	req.FromInbox = true
+	req.FromInbox, req.HasRival = true, w.hasRival(o.Key)
 	if !o.wanted {
 		req.Admit = w.cfg.admit
 	}

@@ -16,7 +16,8 @@ var table = []Option{
 		Meaning: "the month, quarter, year, week or day that the file covers",
 	},
 	{
-		Name: "mode", Group: Delivery, Values: []string{"replace", "append"}, Default: "replace if a slot is given",
+		Name: "mode", Group: Delivery, Values: []string{"replace", "append"},
+		Default: "a corrected file replaces its slot, and any other waits",
 		Meaning: "whether the file replaces what its slot holds, or is added to it",
 	},
 	{

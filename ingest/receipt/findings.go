@@ -53,7 +53,14 @@ func (r *Receipt) AddLoss(check string, rows int64, format string, args ...any) 
 	case "also_inserted":
 		kind = finding.DoubledMonth
 	}
-	r.Find(kind, "%s", text)
+	r.Findings = append(r.Findings, finding.Finding{Kind: kind, Text: text})
+	r.WarnOfLoss(check, rows, "%s", text)
+}
+
+// WarnOfLoss is AddLoss for a replacement that its sender has asked for, and that therefore is not held.
+func (r *Receipt) WarnOfLoss(check string, rows int64, format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	r.Warnings = append(r.Warnings, text)
 	r.Losses = append(r.Losses, Difference{Check: check, Before: "0", Now: strconv.FormatInt(rows, 10), Text: text})
 }
 

@@ -94,6 +94,7 @@ func (rd Reader) ForCaller(ctx context.Context, caller permit.Caller, delivery s
 	}
 
 	r.State, r.HeldFor = StateHeld, h.Reason
+	r.NeedsMode = h.IsUndecided() && !h.Rejected
 	if h.Rejected {
 		r.State = StateRejected
 	}

@@ -22,7 +22,12 @@ func (s *DaySet) add(offset uint64, micros bool) {
 }
 
 // Len counts the days.
-func (s DaySet) Len() int { return s.Without(DaySet{}) }
+func (s DaySet) Len() (n int) {
+	for _, word := range s {
+		n += bits.OnesCount64(word)
+	}
+	return n
+}
 
 // LongestGap returns the longest run of days that the set lacks in a period of some length. Of equal ones it returns
 // the last.
@@ -38,14 +43,6 @@ func (s DaySet) LongestGap(length int) (first, days int) {
 		}
 	}
 	return first, days
-}
-
-// Without counts the days that another set lacks.
-func (s DaySet) Without(other DaySet) (n int) {
-	for i := range s {
-		n += bits.OnesCount64(s[i] &^ other[i])
-	}
-	return n
 }
 
 // Days returns the days of the period on which a column has rows. gaps is false if that is all, or not known.

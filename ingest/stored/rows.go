@@ -3,7 +3,9 @@ package stored
 import (
 	"cmp"
 	"context"
+	"slices"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
@@ -67,3 +69,26 @@ func (r Rows) Stream(
 
 // NoRows is the empty storage.Stream.
 func NoRows(context.Context) (*batch.Batch, error) { return nil, nil }
+
+// ReadCurrent passes the rows of a live or held delivery that count, or would count, to consume. A batch has a place
+// for each column of t, but only the given ordinals are filled.
+func (r Rows) ReadCurrent(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, d *catalog.Delivery, ordinals []int,
+	consume func(*batch.Batch),
+) error {
+	ordinals = slices.Compact(slices.Sorted(slices.Values(ordinals)))
+	var columns []uint32
+	for _, at := range ordinals {
+		columns = append(columns, t.Columns[at].ID)
+	}
+	segments := slices.DeleteFunc(slices.Clone(Segments(snap, d.ID)), func(s schema.Segment) bool { return s.IsShelved() })
+
+	wide := &batch.Batch{Cols: make([]*batch.Vector, len(t.Columns))}
+	return r.Read(ctx, t, columns, segments, func(b *batch.Batch) {
+		wide.Len = b.Len
+		for i, at := range ordinals {
+			wide.Cols[at] = b.Cols[i]
+		}
+		consume(wide)
+	})
+}

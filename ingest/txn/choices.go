@@ -23,6 +23,8 @@ type Choices struct {
 	MixUp bool
 	// WithCorrections lets a revert take a delivery's corrections along. Whoever may revert it can choose that.
 	WithCorrections bool
+	// Mode is "append" or "replace", for the approval of a delivery that was held undecided between the two.
+	Mode string
 }
 
 // Chooser begins transactions with the same Choices.

@@ -53,6 +53,9 @@ func Encode(c Command) []byte {
 
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
+	if concernsUndecided(c) {
+		return byte(LevelSeven.CommandVersion())
+	}
 	stored := storedDefinition(c)
 	if stored != nil && (stored.Cleared != "" || stored.ForStewards || stored.Personal != "") {
 		return byte(LevelSeven.CommandVersion())
@@ -113,6 +116,17 @@ func versionOf(c Command) byte {
 		return byte(c.to.CommandVersion())
 	}
 	return 1 + boolByte(needsV2)
+}
+
+// concernsUndecided reports whether a command holds an undecided delivery, or lets one replace its slot.
+func concernsUndecided(c Command) bool {
+	switch c := c.(type) {
+	case *HoldDelivery:
+		return c.Commit.IsUndecided()
+	case *DecideDelivery:
+		return c.Replace
+	}
+	return false
 }
 
 // followsErasure reports whether a command is part of an erasure, or was checked against one.

@@ -27,10 +27,20 @@ type HoldDelivery struct {
 type DecideDelivery struct {
 	Delivery schema.ID
 	Approve  bool
+	Replace  bool   // an undecided delivery replaces its slot; otherwise it is added
 	Reason   string // of a rejection
 	By       string
 	At       int64 // proposer's clock, Unix microseconds
 }
+
+// IsUndecided reports whether a commit neither replaces its slot nor is marked as an addition. It can only be held, and
+// its approval decides. No other delivery displaces it, except the same content with a decision.
+func (c *CommitDelivery) IsUndecided() bool {
+	return c.Delivery.Named && !c.Replace && !c.Delivery.Append
+}
+
+// IsUndecided reports whether the approval must decide between adding the delivery and replacing its slot.
+func (h *Held) IsUndecided() bool { return h.commit.IsUndecided() }
 
 // Limits of held deliveries.
 const (
@@ -148,7 +158,9 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 		if h.Rejected {
 			continue
 		}
-		if o := &h.Delivery; o.Slot() == d.Slot() && o.SHA256 == d.SHA256 && o.Options == d.Options {
+		o := &h.Delivery
+		isSame := o.Slot() == d.Slot() && o.SHA256 == d.SHA256 && o.Options == d.Options
+		if decides := h.IsUndecided() && !c.Commit.IsUndecided(); isSame && !decides {
 			return Result{Delivery: o, Table: current, Duplicate: true, Held: true}, nil
 		}
 		waiting++
@@ -171,13 +183,17 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 	return Result{Delivery: &d, Table: current, Held: true}, nil
 }
 
-// rivalsOf returns the other deliveries that await approval in a slot that c replaces.
+// rivalsOf returns the other deliveries that await approval in c's slot, and whose place c takes.
 func (ds *documentSet) rivalsOf(c *CommitDelivery, table uint32) []*Held {
-	if !c.Replace || !c.Delivery.Named {
+	if !c.Delivery.Named {
 		return nil
 	}
 	return slices.DeleteFunc(ds.heldOf(table), func(h *Held) bool {
-		return h.Rejected || h.Delivery.Slot() != c.Delivery.Slot() || h.id() == c.Delivery.ID
+		isDisplaced := c.Replace
+		if h.IsUndecided() {
+			isDisplaced = h.Delivery.SHA256 == c.Delivery.SHA256
+		}
+		return !isDisplaced || h.Rejected || h.Delivery.Slot() != c.Delivery.Slot() || h.id() == c.Delivery.ID
 	})
 }
 
@@ -230,6 +246,9 @@ func (c *DecideDelivery) apply(s *state) (Result, error) {
 	if !c.Approve {
 		s.documents.rejectHeld(h, c.Reason, c.By, s.advance(c.At))
 		return Result{Delivery: &h.Delivery, Held: true}, nil
+	}
+	if h.IsUndecided() {
+		h.commit.Replace, h.commit.Delivery.Append = c.Replace, !c.Replace
 	}
 	return s.approve(h, c.At)
 }

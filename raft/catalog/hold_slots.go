@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
 )
 
@@ -16,12 +17,33 @@ const maxCachedHeldSlots = 16 * MaxHeld
 // and a held delivery is costly to decode, since it has its table's definition. A delivery never changes its slot.
 type heldSlotCache struct {
 	mu    sync.Mutex
-	slots map[string]Slot
+	slots map[string]Waiting
 }
 
-// WaitingSlots yields the slot of each of a table's deliveries that await approval, in the order of their IDs.
+// Waiting is the little that is cheap to know of a delivery that awaits approval.
+type Waiting struct {
+	ID        schema.ID
+	Slot      Slot
+	BytesIn   int64 // of its file; 0 for a declaration that there is nothing to send
+	Undecided bool  // see Held.IsUndecided
+}
+
+func waitingOf(h *Held) Waiting {
+	slot := h.Delivery.Slot()
+	slot.Source, slot.Period = strings.Clone(slot.Source), strings.Clone(slot.Period) // or they keep the body alive
+	return Waiting{ID: h.id(), Slot: slot, BytesIn: h.Delivery.BytesIn, Undecided: h.IsUndecided()}
+}
+
+// WaitingSlots yields the slot of each delivery that Waiting yields.
 func (s *Snapshot) WaitingSlots(table uint32) iter.Seq[Slot] {
 	return func(yield func(Slot) bool) {
+		s.Waiting(table)(func(w Waiting) bool { return yield(w.Slot) })
+	}
+}
+
+// Waiting yields a table's deliveries that await approval, in the order of their IDs.
+func (s *Snapshot) Waiting(table uint32) iter.Seq[Waiting] {
+	return func(yield func(Waiting) bool) {
 		first := documentKey{table: table, kind: heldKind}
 		btree.Ascend(&s.state.documents.bodies, first, func(k documentKey, body string) bool {
 			if k.table != table || k.kind != heldKind {
@@ -40,10 +62,10 @@ func isRejected(body string) (rejected bool) {
 	return rejected
 }
 
-func (s *state) heldSlot(id, body string) Slot {
+func (s *state) heldSlot(id, body string) Waiting {
 	c := s.heldSlots
 	if c == nil {
-		return readHeld(body).Delivery.Slot()
+		return waitingOf(readHeld(body))
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,10 +74,9 @@ func (s *state) heldSlot(id, body string) Slot {
 	}
 
 	s.decoded.Add(1)
-	slot := readHeld(body).Delivery.Slot()
-	slot.Source, slot.Period = strings.Clone(slot.Source), strings.Clone(slot.Period) // or they keep the body alive
+	slot := waitingOf(readHeld(body))
 	if c.slots == nil || len(c.slots) == maxCachedHeldSlots {
-		c.slots = map[string]Slot{}
+		c.slots = map[string]Waiting{}
 	}
 	c.slots[strings.Clone(id)] = slot
 	return slot

@@ -83,7 +83,7 @@ func (c *HoldDelivery) wire(w *wire.Codec) {
 
 func (c *DecideDelivery) wire(w *wire.Codec) {
 	w.Raw(c.Delivery[:])
-	w.Bool(&c.Approve)
+	w.Flags(&c.Approve, &c.Replace)
 	w.String(&c.Reason)
 	w.String(&c.By)
 	wire.Varint(w, &c.At)

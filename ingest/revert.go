@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/txn"
@@ -40,8 +41,12 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID, choices txn.Cho
 	}
 	if held != nil { // whoever may take a live file back need not wait for a steward to decline this one
 		by := caller.Principal().Name
+		reason := coverage.WithdrawnPrefix + cmp.Or(by, "its sender")
+		if r, err := l.writer.Receipts().Decode(ctx, d); err == nil && r.SentBy != by && caller.Decide(delivery) == nil {
+			reason = "declined by " + cmp.Or(by, "a steward") // so that its sender is told
+		}
 		return l.decide(ctx, &catalog.DecideDelivery{
-			Delivery: delivery, Reason: "withdrawn by " + cmp.Or(by, "its sender"), By: by, At: time.Now().UnixMicro(),
+			Delivery: delivery, Reason: reason, By: by, At: time.Now().UnixMicro(),
 		}, choices)
 	}
 	before := l.cfg.Catalog.Snapshot()

@@ -74,6 +74,8 @@ type tableCover struct {
 	key   coverKey
 
 	mixed bool // a materialized view has added up its sources, so none can be left out
+
+	held *completeness.HeldFiles // set in coverFinder.held
 }
 
 type coverKey struct {
@@ -86,6 +88,7 @@ type coverFinder struct {
 	exec    *execution
 	all     bool // also of tables without a gap
 	covers  []*tableCover
+	held    []*tableCover     // of the held files that covers does not show
 	others  []*tableCover     // tables that expect nothing, and so have no Cover; only if all is set
 	bySlots map[uint32]uint32 // the tables of the materialized views that keep their sources apart
 }
@@ -121,11 +124,17 @@ func (c *coverFinder) addScans(f *Footprint, via route) {
 		next.counted = func(source string) bool { return via.counted(source) && f.showsAllOf(t.ID, source) }
 		if t.Summary {
 			c.addSummary(read, next)
-		} else if cover := c.coverOf(snap, t); cover != nil {
-			reads := []completeness.Read{read}
-			if len(via.through) > 0 && c.isBaseOf(via.through[0], t) {
-				reads = append(reads, via.through...)
-			}
+			continue
+		}
+
+		reads := []completeness.Read{read}
+		if len(via.through) > 0 && c.isBaseOf(via.through[0], t) {
+			reads = append(reads, via.through...)
+		}
+		if cover := c.coverOfHeld(snap, t); cover != nil {
+			cover.Add(next.counted, reads...)
+		}
+		if cover := c.coverOf(snap, t); cover != nil {
 			cover.Add(next.counted, reads...)
 			cover.mixed = cover.mixed || via.depth > 0 && (via.mixed || len(reads) == 1)
 		} else if c.all && !t.Release && !t.Reference && !t.IsAttached() {
@@ -149,7 +158,10 @@ func (c *coverFinder) addSummary(read completeness.Read, via route) {
 	state, err := summary.Load(read.Snap, t)
 	matters := func(in summary.Input) bool {
 		input, ok := read.Snap.TableByID(in.ID)
-		return ok && !in.List && (c.all || input.Summary || c.attendance(read.Snap, input) != nil)
+		if !ok || in.List {
+			return false
+		}
+		return c.all || input.Summary || c.attendance(read.Snap, input) != nil || c.coverOfHeld(read.Snap, input) != nil
 	}
 	if err != nil || via.depth == maxSummaryDepth || !slices.ContainsFunc(state.Inputs, matters) {
 		return
@@ -229,6 +241,24 @@ func (c *coverFinder) coverOf(snap *catalog.Snapshot, t *schema.Table) *tableCov
 	return cover
 }
 
+// coverOfHeld returns nil if the table has no held file that coverOf leaves out. A query of the past lacks none.
+func (c *coverFinder) coverOfHeld(snap *catalog.Snapshot, t *schema.Table) *tableCover {
+	if snap.Index() != c.exec.guard.Today().Index() {
+		return nil
+	}
+	if i := slices.IndexFunc(c.held, func(known *tableCover) bool { return known.table.ID == t.ID }); i >= 0 {
+		return c.held[i]
+	}
+	held := completeness.FindHeldFiles(snap, t.ID, c.attendance(snap, t))
+	if held == nil {
+		return nil
+	}
+
+	cover := &tableCover{Cover: completeness.NewCover(&held.Attendance, c.exec.namedSources(t)), table: t, held: held}
+	c.held = append(c.held, cover)
+	return cover
+}
+
 // namedSources returns a test for the sources of which the caller may learn what they have delivered. Beyond
 // AttendanceFilter, it recognizes row policies that show whole sources.
 func (s *execution) namedSources(t *schema.Table) func(source string) bool {
@@ -249,7 +279,7 @@ func (s *execution) namedSources(t *schema.Table) func(source string) bool {
 	}
 }
 
-// warnOfGaps says which expected deliveries a query lacks. That changes with the clock and with files that are only
+// warnOfGaps says which expected or held deliveries a query lacks. That changes with the clock and with files that are only
 // held, so like warnOfLag it must run for a cached result too.
 func (s *execution) warnOfGaps() {
 	if s.footprint.read.isQuery {
@@ -265,9 +295,9 @@ func (s *execution) warnOfMissingDeliveries() {
 			s.warnIfKept(other)
 		}
 	}
-	for _, cover := range found.covers {
+	for _, cover := range slices.Concat(found.covers, found.held) {
 		dropped := f.read.dropped[cover.table.ID]
-		if s.completeOnly() {
+		if s.completeOnly() && cover.held == nil {
 			s.warnIfKept(cover)
 			s.explainCompleteOnly(cover, dropped)
 		}
@@ -275,6 +305,8 @@ func (s *execution) warnOfMissingDeliveries() {
 		case short.Lacking == 0:
 		case short.Unnamed:
 			s.warnOnce(Warning{Code: codeIncomplete, Message: unnamedShortfall})
+		case cover.held != nil:
+			s.warnOnce(Warning{Code: codeIncomplete, Message: cover.held.Describe(short, cover.table.Name)})
 		default:
 			message := short.Describe(cover.table.Name)
 			s.warnOnce(Warning{Code: codeIncomplete, Message: message, MissingPercent: short.MissingPercent()})

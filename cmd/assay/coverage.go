@@ -38,7 +38,7 @@ func (cc coverageCmd) command() *cobra.Command {
 		Long: `Show every slot that has a delivery or is expected (see assay coverage expect).
 
 States: expected, missing, held, loaded.
-Marks: late, with_rejects, superseded, unexpected, held, unusual.`,
+Marks: late, with_rejects, superseded, unexpected, held, declined, unusual.`,
 		Example: `  assay coverage --table labs --state missing
   assay coverage --period 2025-01 -o json`,
 	}

@@ -30,6 +30,7 @@ const (
 	Unexpected = "unexpected"   // not covered by the expectation
 	Unusual    = "unusual"      // a live delivery was approved despite a finding
 	Held       = "held"         // another delivery awaits approval
+	Declined   = "declined"     // see RecentlyDeclined
 )
 
 // Slot is the status of one source and period. Deliveries, Superseded and that mark are set only by a History.
@@ -67,6 +68,7 @@ type slotTotals struct {
 	rejected int64
 	first    int64 // microseconds since 1970
 	held     bool
+	declined bool
 	unusual  bool
 }
 
@@ -96,6 +98,11 @@ func ReportOf(
 	if !rule.KeptFrom.IsZero() { // a retired period is not missing
 		periods = slices.DeleteFunc(periods, func(p calendar.Period) bool { return rule.HasRetired(p.String()) })
 		maps.DeleteFunc(have, func(n slotName, _ *slotTotals) bool { return rule.HasRetired(n.period) })
+	}
+	for _, h := range RecentlyDeclined(snap, snap.HeldOf(t.ID), now) {
+		if totals := have[slotName{h.Delivery.Source, calendar.Canonical(h.Delivery.Period)}]; totals != nil {
+			totals.declined = true
+		}
 	}
 	spans, due := spansOf(sources.All(snap), loadedIn(have)), map[string]time.Time{}
 	names := make([]slotName, 0, len(have))
@@ -270,6 +277,9 @@ func (f *slotTotals) slot(table string, n slotName) *Slot {
 		s.State = Waiting
 	}
 
+	if f.declined {
+		s.Marks = append(s.Marks, Declined)
+	}
 	if f.rejected > 0 {
 		s.Marks = append(s.Marks, Rejects)
 	}

@@ -1,5 +1,5 @@
-// Package awaiting finds what needs a person's attention: what a hospital owes ([Owed]), held files, and the
-// applications, decisions and ends of studies.
+// Package awaiting finds what needs a person's attention: what a hospital owes ([Owed]), held and declined files, and
+// the applications, decisions and ends of studies.
 //
 // A [Survey] derives the items from the catalog, so an item goes away as soon as anybody has dealt with it. The console
 // lists them, and the leader's [Mailer] sends each to an address once. Only what has been mailed is stored.

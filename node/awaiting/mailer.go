@@ -91,7 +91,7 @@ func (m *Mailer) SendNews(ctx context.Context) error {
 	// A round asks about every user, so it runs only after a change, and once an hour for what time alone brings.
 	inputs := fmt.Appendln(nil, versionOf(snap), time.Now().Truncate(time.Hour).Unix())
 	for _, h := range survey.held {
-		inputs = append(inputs, h.id.String()...)
+		inputs = append(inputs, h.key()...)
 	}
 	if string(inputs) == m.finished {
 		return nil
@@ -142,7 +142,7 @@ func (m *Mailer) recipients(snap *catalog.Snapshot) map[string]*recipient {
 	}
 	for hospital, err := range sources.All(snap) {
 		if err != nil {
-			m.Logger.Warn("a hospital's contacts cannot be told of studies", "error", err)
+			m.Logger.Warn("a hospital's contacts get no notices", "error", err)
 			continue
 		}
 		for _, address := range hospital.Addresses() {
@@ -164,7 +164,7 @@ func (m *Mailer) itemsOf(to *recipient, survey *Survey) (items []Item) {
 		items = append(items, survey.For(m.Access.Policy().For(u.Principal()))...)
 	}
 	for _, source := range to.sources {
-		items = append(items, survey.studyItems(survey.studies.ForHospital(source))...)
+		items = append(items, survey.forContacts(source)...)
 	}
 	return items
 }

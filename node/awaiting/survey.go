@@ -3,7 +3,10 @@ package awaiting
 import (
 	"fmt"
 	"regexp"
+	"slices"
+	"time"
 
+	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/raft/access"
@@ -11,13 +14,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// heldFile is the kind of item for a held file, or for a declaration that there is nothing to send.
-const heldFile = "held-file"
+// The kinds of item for a file, or for a declaration that there is nothing to send.
+const (
+	heldFile     = "held-file"
+	declinedFile = "declined-file"
+)
 
 // Item is one thing that awaits a person.
 type Item struct {
-	// Kind is overdue, open-rejects, held-file, application, study-asks, study-uses, study-approved, study-rejected or
-	// study-ends.
+	// Kind is overdue, open-rejects, held-file, declined-file, application, study-asks, study-uses, study-approved,
+	// study-rejected or study-ends.
 	Kind string `json:"kind"`
 	Text string `json:"text"`
 	Link string `json:"link"` // the page of the console, such as #/study?name=anemia
@@ -40,20 +46,23 @@ type heldDelivery struct {
 	period string
 	empty  bool // it declares that there is nothing to send
 	adds   bool // to the period's rows, which it does not replace
+
+	undecided bool // between adding and replacing
+	declined  bool
 }
 
-// NewSurvey reads the studies and the held files.
+// NewSurvey reads the studies, and the held and declined files.
 func NewSurvey(snap *catalog.Snapshot) *Survey {
 	s := &Survey{snap: snap, studies: study.NewAgenda(snap)}
 	for _, t := range snap.Tables() {
-		for _, h := range snap.HeldOf(t.ID) {
-			if h.Rejected {
-				continue
-			}
+		all := snap.HeldOf(t.ID)
+		declined := coverage.RecentlyDeclined(snap, all, time.Now())
+		for _, h := range append(slices.DeleteFunc(all, func(h *catalog.Held) bool { return h.Rejected }), declined...) {
 			held := heldDelivery{id: h.Delivery.ID, table: t, source: h.Delivery.Source}
 			held.name = hospitalName(snap, held.source)
 			held.period, held.adds = h.Delivery.Period, h.Delivery.Append
 			held.empty = stored.DeclaresEmptyPeriod(&h.Delivery)
+			held.undecided, held.declined = h.IsUndecided(), h.Rejected
 			s.held = append(s.held, held)
 		}
 	}
@@ -61,18 +70,57 @@ func NewSurvey(snap *catalog.Snapshot) *Survey {
 }
 
 // For returns what awaits a user. A held file concerns those who can approve it, and those who can send another.
+// A decline concerns only the latter.
 func (s *Survey) For(rights *access.Rights) []Item {
 	items := s.studyItems(s.studies.For(rights))
 	for _, h := range s.held {
 		switch {
 		case !rights.SeesDelivery(h.table, h.source):
 		case rights.CanSource(access.Approve, h.table, h.source) == nil:
-			items = append(items, h.item("awaits your decision"))
+			if !h.declined {
+				items = append(items, h.item("awaits your decision"))
+			}
 		case rights.CanSource(access.Load, h.table, h.source) == nil:
-			items = append(items, h.item("awaits a steward's decision"))
+			items = append(items, h.itemOfSender())
 		}
 	}
 	return items
+}
+
+// forContacts returns what awaits a hospital. Its contacts may have no account, as when it sends to an inbox.
+func (s *Survey) forContacts(source string) []Item {
+	items := s.studyItems(s.studies.ForHospital(source))
+	for _, h := range s.held {
+		if h.source == source {
+			items = append(items, h.itemOfSender())
+		}
+	}
+	return items
+}
+
+func (h heldDelivery) itemOfSender() Item {
+	switch {
+	case h.declined:
+		return h.item("was declined")
+	case h.undecided:
+		return h.item("may add to its period or replace it. Send it again and choose, or wait for a steward")
+	}
+	return h.item("awaits a steward's decision")
+}
+
+func (h heldDelivery) kind() string {
+	if h.declined {
+		return declinedFile
+	}
+	return heldFile
+}
+
+// key changes with a decline, which is news. That of a held file must stay as earlier releases have recorded it.
+func (h heldDelivery) key() string {
+	if h.declined {
+		return declinedFile + h.id.String()
+	}
+	return h.id.String()
 }
 
 func (h heldDelivery) item(state string) Item {
@@ -93,10 +141,10 @@ func (h heldDelivery) item(state string) Item {
 			periodName(h.period), state)
 	}
 	return Item{
-		Kind: heldFile,
+		Kind: h.kind(),
 		Text: text,
 		Link: "#/receipt?id=" + h.id.String(),
-		key:  h.id.String(),
+		key:  h.key(),
 	}
 }
 

@@ -43,6 +43,9 @@ func (c *Cover) Add(counted func(source string) bool, reads ...Read) {
 	for _, read := range reads {
 		(&filter{Read: read, attendance: a, roles: map[int]role{}}).narrow(&sel)
 	}
+	if len(a.Periods) > 0 && a.Periods[0].Name == "" { // a held file without a period may turn out to be of any
+		sel.periods[0] = true
+	}
 	c.selections = append(c.selections, sel)
 }
 

@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
@@ -38,6 +39,9 @@ type DecideDelivery struct {
 func (c *CommitDelivery) IsUndecided() bool {
 	return c.Delivery.Named && !c.Replace && !c.Delivery.Append
 }
+
+// IsOutdated reports whether the delivery was rejected only because a later file has taken its place.
+func (h *Held) IsOutdated() bool { return h.Rejected && strings.HasPrefix(h.Reason, outdatedReason) }
 
 // IsUndecided reports whether the approval must decide between adding the delivery and replacing its slot.
 func (h *Held) IsUndecided() bool { return h.commit.IsUndecided() }

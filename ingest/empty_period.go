@@ -37,7 +37,7 @@ func (l *Loader) DeclareEmpty(ctx context.Context, table string, e EmptyPeriod) 
 	if err != nil {
 		return nil, err
 	}
-	durability, err := l.writer.Durability(write.AckDefault)
+	durability, err := l.writer.ReceiptDurability(write.AckDefault, table)
 	if err != nil {
 		return nil, err
 	}
@@ -72,6 +72,9 @@ func (l *Loader) DeclareEmpty(ctx context.Context, table string, e EmptyPeriod) 
 		if res, err = tx.ResolveDelivery(ctx, err, t.ID, spec.ID); err != nil {
 			return nil, err
 		}
+	}
+	if err := l.writer.AwaitHold(ctx, durability, res.Delivery, l.writer.Snapshot().Index()); err != nil {
+		return nil, err
 	}
 	return l.Receipt(ctx, res.Delivery.ID)
 }

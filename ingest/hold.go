@@ -31,6 +31,9 @@ func (ld *load) proposeHold(
 	if err != nil {
 		res, err = tx.ResolveDelivery(ctx, err, cmd.Delivery.Table, ld.id)
 	}
+	if err == nil && res.Held && ld.req.within == nil {
+		err = ld.writer.AwaitHold(ctx, ld.durability, res.Delivery, ld.snapshot().Index())
+	}
 
 	switch {
 	case err != nil:

@@ -131,7 +131,10 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 
 // newLoad takes the request by value, because the load fills in its defaults.
 func (l *Loader) newLoad(req Request) (*load, error) {
-	durability, err := l.writer.Durability(req.Ack)
+	durability, err := l.writer.ReceiptDurability(req.Ack, req.Table)
+	if req.Rehearse || req.recoversRejects() { // neither brings new records
+		durability, err = l.writer.Durability(req.Ack)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,8 @@ type Config struct {
 	CutParts func(rows storage.Stream, width int) rewrite.SummaryParts
 	// KeepsCold says that Mirror can be the only copy of a segment.
 	KeepsCold bool
+	// MirrorIsOffsite says that Mirror would outlast the loss of the data directory.
+	MirrorIsOffsite bool
 
 	Store       write.Store
 	Catalog     txn.Catalog
@@ -45,7 +47,7 @@ type Config struct {
 	Mirror      write.Mirror    // nil disables ack=mirror
 	Copies      write.Copies    // nil on a single node
 	Node        string          // this node's ID; empty on a single node
-	Ack         write.Ack       // for requests without one; AckDefault is quorum if replicated, else local
+	Ack         write.Ack       // for requests without one; see write.Writer.ReceiptDurability
 	TempDir     string          // for spools and sort runs; New removes leftovers
 	MemoryBytes int64           // sort buffer of one load; 0 means DefaultMemoryBytes
 	Limits      source.Limits
@@ -60,7 +62,7 @@ type Config struct {
 	Debug           Debug
 
 	Reserve *diskspace.Reserve // free space that uploads leave alone; optional
-	// IsUrgent, if set, reports whether the files of a table may use the reserve.
+	// IsUrgent, if set, reports whether a table hides patients. Its files may use the reserve, and need no mirror.
 	IsUrgent func(table string) bool
 	// Transient says that this node may be switched off at any time, so that ack=local would promise nothing.
 	Transient bool
@@ -144,6 +146,7 @@ func assemble(cfg Config) *Loader {
 	l.writer = write.New(write.Config{
 		Store: cfg.Store, Snapshot: cfg.Catalog.Snapshot, Catalog: cfg.Catalog, Sort: cfg.sort(),
 		Mirror: cfg.Mirror, Copies: cfg.Copies, Ack: cfg.Ack, Transient: cfg.Transient, KeepsCold: cfg.KeepsCold,
+		MirrorIsOffsite: cfg.MirrorIsOffsite, HidesPatients: cfg.IsUrgent,
 		ListEffect: cfg.ListEffect, WithoutLiterals: cfg.WithoutLiterals, Logger: cfg.Logger,
 	})
 

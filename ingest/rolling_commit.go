@@ -93,6 +93,11 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		return nil, err
 	}
 	tx.ProposeFollowUps(ctx)
+	if !s.req.Rehearse { // ld only reads, and so has the durability of a rehearsal
+		if ld.durability, err = ld.writer.ReceiptDurability(s.req.Ack, s.req.Table); err != nil {
+			return nil, err
+		}
+	}
 
 	for _, f := range out.Files {
 		if f.Receipt == nil {
@@ -100,6 +105,10 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		}
 		if d, committed := ld.snapshot().Delivery(f.Receipt.DeliveryID); committed {
 			if err := ld.awaitDurableCommit(ctx, d); err != nil {
+				return nil, err
+			}
+		} else if h, held := ld.snapshot().Held(f.Receipt.DeliveryID); held {
+			if err := ld.writer.AwaitHold(ctx, ld.durability, &h.Delivery, ld.snapshot().Index()); err != nil {
 				return nil, err
 			}
 		}

@@ -18,7 +18,12 @@ const (
 // awaitRemoval is the catalog's AfterPropose. Background work has nobody to warn, and repeats itself after a restore.
 func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *catalog.Snapshot, index uint64) {
 	warnings, m := expr.WarningsOf(ctx), n.offsiteMirror.Load()
-	if warnings == nil || m == nil || !before.MayWithdraw(c) {
+	if warnings == nil || m == nil {
+		return
+	}
+	commit, isCommit := c.(*catalog.CommitDelivery)
+	hidesPatients := isCommit && n.isUrgentID(commit.Delivery.Table) // such a load has not waited before its commit
+	if !hidesPatients && !before.MayWithdraw(c) {
 		return
 	}
 

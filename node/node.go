@@ -329,7 +329,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 		},
 	}
 	if n.mirror != nil {
-		cfg.Mirror = n.mirror
+		cfg.Mirror, cfg.MirrorIsOffsite = n.mirror, !isWithin(n.mirror.objects, n.settings.Data)
 	}
 
 	if n.replicas != nil {

@@ -39,7 +39,8 @@ var table = []Option{
 		Meaning: "make a new table a reference table, such as a list of codes",
 	},
 	{
-		Name: "ack", Group: Delivery, Values: []string{"local", "quorum", "mirror"}, Default: "quorum in a cluster",
+		Name: "ack", Group: Delivery, Values: []string{"local", "quorum", "mirror"},
+		Default: "quorum in a cluster, else mirror if that is outside the data directory",
 		Meaning: "where the rows must be before the receipt is sent: on this node, on two nodes, or in the mirror",
 	},
 	{

@@ -53,7 +53,10 @@ func (rw *Rewriter) insert(ctx context.Context, in *Insertion) (*receipt.Receipt
 		return r, err
 	}
 	started := time.Now()
-	durability, err := rw.writer.Durability(write.AckDefault)
+	durability, err := rw.writer.ReceiptDurability(write.AckDefault, in.Table.Name)
+	if !in.Listed { // a query can be run again, and an analyst's work must not stop while the store is down
+		durability, err = rw.writer.Durability(write.AckDefault)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -48,6 +49,8 @@ const (
 type Durability struct {
 	Ack       Ack
 	Clustered bool // other nodes store segments too
+
+	isImplied bool // nobody has asked for the mirror; see ReceiptDurability
 }
 
 // onPeer reports whether the second copy goes to another node. Otherwise it goes to the mirror, if there must be one.
@@ -80,6 +83,33 @@ func (w *Writer) Durability(asked Ack) (Durability, error) {
 	return d, nil
 }
 
+// ReceiptDurability is Durability for rows that nobody could compute again: those of a file or an INSERT. By default
+// they get a second copy wherever there is a place for one. A list that hides patients is the exception, because it
+// must take effect even while the store is down. The node waits for the mirror after such a commit.
+func (w *Writer) ReceiptDurability(asked Ack, table string) (Durability, error) {
+	d, err := w.Durability(asked)
+	isSingleCopy := cmp.Or(asked, w.Ack) == AckDefault && d.Ack == AckLocal
+	if isSingleCopy && w.MirrorIsOffsite && (w.HidesPatients == nil || !w.HidesPatients(table)) {
+		d.Ack, d.isImplied = AckMirror, true
+	}
+	return d, err
+}
+
+// A store may fail between the files and the command. A sender who has set nothing then waits this long, and a second
+// for each mirrorBytesPerSecond of the delivery, whose files may not all be staged.
+const (
+	impliedMirrorWait    = time.Minute
+	mirrorBytesPerSecond = 8 << 20
+)
+
+// AwaitHold is AwaitCommit for a delivery that was held at or before a catalog index.
+func (w *Writer) AwaitHold(ctx context.Context, durability Durability, d *catalog.Delivery, index uint64) error {
+	if durability.Ack == AckLocal || durability.onPeer() {
+		return nil
+	}
+	return w.awaitMirror(ctx, durability, d, index)
+}
+
 // AwaitCommit waits until the command that committed d is as durable as d's files. In a cluster a quorum already has
 // the command; otherwise the mirror must receive it.
 func (w *Writer) AwaitCommit(ctx context.Context, durability Durability, d *catalog.Delivery) error {
@@ -89,9 +119,18 @@ func (w *Writer) AwaitCommit(ctx context.Context, durability Durability, d *cata
 		}
 		return nil
 	}
-	if err := w.Mirror.WaitCommand(ctx, d.Added); err != nil {
+	return w.awaitMirror(ctx, durability, d, d.Added)
+}
+
+func (w *Writer) awaitMirror(ctx context.Context, durability Durability, d *catalog.Delivery, index uint64) error {
+	if durability.isImplied {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, impliedMirrorWait+time.Duration(d.Bytes/mirrorBytesPerSecond)*time.Second)
+		defer cancel()
+	}
+	if err := w.Mirror.WaitCommand(ctx, index); err != nil {
 		return errs.New(errs.Unavailable, "mirror-late",
-			"delivery %s is live on this node, but the object store has not confirmed it: %w", d.ID, err).
+			"delivery %s is stored on this node, but the object store has not confirmed it: %w", d.ID, err).
 			WithHint("send the same bytes again to wait for it")
 	}
 	return nil

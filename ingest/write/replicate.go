@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -45,10 +46,15 @@ func (d *Draft) makeSecondCopy(ctx context.Context, sealed *storage.Sealed) erro
 		w.Logger.Warn("cannot replicate a delivery to a peer; using the mirror", "delivery", id, "error", err)
 	}
 
-	if err := w.Mirror.Stage(ctx, sealed); err != nil {
+	switch err := w.Mirror.Stage(ctx, sealed); {
+	case err == nil:
+		return nil
+	case d.spec.Durability.isImplied && ctx.Err() == nil: // whatever the store's reason, it is not the sender's fault
+		return errs.New(errs.Unavailable, "no-second-copy", "the mirror does not take delivery %s: %v", id, err).
+			WithHint("nothing was loaded; send it again later, or add ack=local to a load if one copy is enough")
+	default:
 		return fmt.Errorf("copy delivery %s to the object store: %w", id, err)
 	}
-	return nil
 }
 
 // earlyReplicas tracks the segments that were replicated while the rest of their draft was still being written.

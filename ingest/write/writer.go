@@ -52,6 +52,10 @@ type Config struct {
 	Transient bool
 	// KeepsCold says that Mirror can be the only copy of a segment.
 	KeepsCold bool
+	// MirrorIsOffsite says that Mirror would outlast the loss of the data directory.
+	MirrorIsOffsite bool
+	// HidesPatients, if set, reports whether a table is a list that hides patients.
+	HidesPatients func(table string) bool
 
 	// ListEffect says how a row policy uses a list. If it is nil, every list counts as hiding and admitting.
 	ListEffect access.ListClassifier

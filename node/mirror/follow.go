@@ -111,6 +111,8 @@ func (m *Mirror) markDirtyLocked(c catalog.Command) {
 	switch c := c.(type) {
 	case *catalog.CommitDelivery:
 		m.dirty[c.Delivery.ID] = true
+	case *catalog.HoldDelivery:
+		m.dirty[c.Commit.Delivery.ID] = true
 	case *catalog.RevertDelivery:
 		m.dirty[c.Delivery] = true
 	case *catalog.ChangeRows:

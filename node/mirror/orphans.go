@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -59,13 +58,7 @@ func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until t
 // orphansIn returns when each segment or side file that the catalog does not need was last written.
 func (m *Mirror) orphansIn(inv *inventory) (written map[schema.ID]time.Time, owners map[schema.ID]schema.ID) {
 	view := m.cfg.Catalog.Snapshot()
-	known := map[schema.ID]bool{}
-	for s := range view.AllSegments() {
-		known[s.ID] = true
-	}
-	for _, f := range loss.HeldFiles(view) {
-		known[f.Key()] = true
-	}
+	known := knownFiles(view)
 
 	written, owners = map[schema.ID]time.Time{}, map[schema.ID]schema.ID{}
 	for id := range inv.segments.first {

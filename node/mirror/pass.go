@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -35,10 +36,14 @@ func (m *Mirror) runPass(ctx context.Context) error {
 		m.distrustLost(view)
 	}
 	p := m.makePlan(view, compared)
+	for _, h := range heldOf(view, work, full) {
+		p.addHeld(m.inventory, h)
+		compared = append(compared, &h.Delivery)
+	}
 	var expired map[string]time.Time
 	if full {
 		marked = view.Index() // everything in the view is compared
-		p.addOrphans(m.inventory, knownSegments(view), view.OrphanClock(m.cfg.Now()), m.cfg.Grace)
+		p.addOrphans(m.inventory, knownFiles(view), view.OrphanClock(m.cfg.Now()), m.cfg.Grace)
 		expired = m.unneededOrphans(ctx, p)
 	}
 
@@ -180,10 +185,30 @@ func appendNeighbours(
 	return out
 }
 
-func knownSegments(view *catalog.Snapshot) map[schema.ID]bool {
+// heldOf is deliveriesOf for the deliveries that await approval.
+func heldOf(view *catalog.Snapshot, work map[schema.ID]bool, full bool) (all []*catalog.Held) {
+	if !full && len(work) == 0 {
+		return nil
+	}
+	for _, t := range view.Tables() {
+		for w := range view.Waiting(t.ID) {
+			if full || work[w.ID] {
+				h, _ := view.Held(w.ID)
+				all = append(all, h)
+			}
+		}
+	}
+	return all
+}
+
+// knownFiles returns the IDs of all segments, and those of the held deliveries' files; see fileID.
+func knownFiles(view *catalog.Snapshot) map[schema.ID]bool {
 	known := map[schema.ID]bool{}
 	for s := range view.AllSegments() {
 		known[s.ID] = true
+	}
+	for _, f := range loss.HeldFiles(view) {
+		known[f.Key()] = true
 	}
 	return known
 }

@@ -82,18 +82,31 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 		}
 	}
 
-	for _, f := range d.Files {
-		if p.reclaim(d.ID, fileKey(d.ID, f.Name)) && !inv.hasFile(d.ID, f.Name, f.Bytes) {
-			p.files = append(p.files, fileStep{d, f})
-			p.bytes += f.Bytes
-		}
-	}
+	p.addSideFiles(inv, d)
 
 	if !p.reclaim(d.ID, fileKey(d.ID, sumsFile)) {
 		return
 	}
 	if sums := sumsOf(p.view, d); len(sums) > 0 && !inv.hasSums(d, sums) {
 		p.files = append(p.files, fileStep{d, catalog.File{Name: sumsFile}})
+	}
+}
+
+// addHeld plans the uploads of a delivery that awaits approval. Its checksums follow once it is live.
+func (p *plan) addHeld(inv *inventory, h *catalog.Held) {
+	for _, s := range h.Segments {
+		s.Table, s.Delivery = h.Delivery.Table, h.Delivery.ID
+		p.addSegment(inv, &s)
+	}
+	p.addSideFiles(inv, &h.Delivery)
+}
+
+func (p *plan) addSideFiles(inv *inventory, d *catalog.Delivery) {
+	for _, f := range d.Files {
+		if p.reclaim(d.ID, fileKey(d.ID, f.Name)) && !inv.hasFile(d.ID, f.Name, f.Bytes) {
+			p.files = append(p.files, fileStep{d, f})
+			p.bytes += f.Bytes
+		}
 	}
 }
 
@@ -199,7 +212,7 @@ func (p *plan) addOrphans(inv *inventory, known map[schema.ID]bool, now time.Tim
 		}
 		d, _ := p.view.Delivery(id)
 		for o := range inv.files.of(id) {
-			if name := o.text.Value(); isOrphanFile(d, name) {
+			if name := o.text.Value(); isOrphanFile(d, name) && !known[fileID(id, name)] {
 				p.expired[fileID(id, name)] = []packedObject{o}
 				p.owners[fileID(id, name)] = id
 			}

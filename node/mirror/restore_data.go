@@ -39,7 +39,7 @@ func (r *restorer) restoreData(ctx context.Context) (err error) {
 		}
 	}
 
-	// Even a lazy restore fetches held deliveries: the mirror deletes their staged files after the grace period.
+	// Even a lazy restore fetches held deliveries, since only a live one is fetched on first use.
 	for _, f := range loss.HeldFiles(r.machine.Snapshot()) {
 		if err := r.fetch(ctx, f); err != nil && !errs.Is(err, errs.Corrupt) {
 			return err

@@ -144,7 +144,7 @@ export interface Receipt extends Omit<Delivery, "state" | "open" | "replaced"> {
   statement?: { by?: string };
   cut?: { column: string; file_records: number };
   outside_period?: { share: number; column: string };
-  mapping?: { columns?: string };
+  mapping?: { columns?: string; missing_key?: string };
   columns_remembered?: boolean;
   rehearsal?: boolean;
   records_in: number;
@@ -154,6 +154,8 @@ export interface Receipt extends Omit<Delivery, "state" | "open" | "replaced"> {
   duplicate: boolean;
   replaced: string | null;
   held_for?: string;
+  /** It is no corrected version of its month, so somebody must choose between adding and replacing. */
+  needs_mode?: boolean;
   columns: Column[];
   dialect: Dialect;
   preamble: number;
@@ -164,7 +166,7 @@ export interface Receipt extends Omit<Delivery, "state" | "open" | "replaced"> {
   warnings: string[];
   notes?: string[];
   losses?: { text: string }[];
-  results?: Record<"new" | "unchanged" | "amended" | "withdrawn" | "outdated" | "repeated" | "reused", number> & {};
+  results?: Record<"new" | "unchanged" | "amended" | "withdrawn" | "outdated" | "repeated" | "reused", number>;
   proposed_key?: string[];
   /** The months into which a rolling export was merged. */
   months?: { period: string; delivery_id: string; accepted: number; rejected: number }[];

@@ -5,6 +5,7 @@ import { unique } from "../lib/lists";
 import { dropTarget } from "../state/dropped";
 import { linkTo, linkWith, route } from "../state/route";
 import { t } from "../text/en";
+import { month } from "../text/months";
 import { Icon } from "../widgets/icon";
 import { Card } from "../widgets/layout";
 import { Badge, Notice, toneOf } from "../widgets/notice";
@@ -102,7 +103,9 @@ function Month({ period, slot, held, loading, story, send }: MonthProps) {
       <span class="badges">{state && [state, ...marks].map((each) => <Badge state={each} />)}</span>
       <span class="muted">
         {slot?.state === "loaded"
-          ? t.rows(slot.rows)
+          ? slot.rows + slot.rejected > 0
+            ? t.rows(slot.rows)
+            : month.noResults
           : received
             ? t.deliveries.viewReceipt
             : slot?.due_at

@@ -37,7 +37,9 @@ const keyOf = ({ delivery_id }: Correctable, { line }: Pick<Row, "line">) => `${
 /** Lets the sender correct the rejected cells of some deliveries. It stays to tell the outcome when none is left. */
 export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]; onSaved?(): void }) {
   const [drafts, setDrafts] = useState<Record<string, Draft | undefined>>({});
-  const [outcome, setOutcome] = useState<{ saved: number; refused: number; warnings: string[] } | null>(null);
+  const [outcome, setOutcome] = useState<{ saved: number; held: number; refused: number; warnings: string[] } | null>(
+    null,
+  );
   const versions = deliveries.map((d) => [d.delivery_id, d.open]); // undoing a correction opens its lines again
   const open = useLoad(async () => {
     type Page = { items: Row[]; next_cursor: string | null; draft_key: string };
@@ -76,7 +78,7 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
 
   async function save() {
     if (!changed) throw new Error(text.nothingChanged);
-    const sum = { saved: 0, refused: 0, warnings: [] as string[] };
+    const sum = { saved: 0, held: 0, refused: 0, warnings: [] as string[] };
     try {
       for (const { of, items } of open.data ?? []) {
         const rows = items.flatMap(({ line }) => {
@@ -92,7 +94,7 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
           const refusal = refused.find(({ line }) => line === row.line);
           update(keyOf(of, row), refusal && { ...row, refusal });
         }
-        sum.saved += receipt?.accepted ?? 0;
+        sum[receipt?.state === "held" ? "held" : "saved"] += receipt?.accepted ?? 0;
         sum.refused += refused.length;
         sum.warnings.push(...(receipt ? remarksOf(receipt).warnings : []));
       }
@@ -107,6 +109,7 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
     <div class="no-print">
       <Card title={t.deliveries.correctTheRejectedRows}>
         {!!outcome?.saved && <Notice tone="good">{text.saved(outcome.saved)}</Notice>}
+        {!!outcome?.held && <Notice tone="info">{text.held(outcome.held)}</Notice>}
         {!!outcome?.refused && <Notice tone="warn">{text.refused(outcome.refused)}</Notice>}
         {unique(outcome?.warnings ?? []).map((warning) => (
           <Notice tone="warn">{warning}</Notice>

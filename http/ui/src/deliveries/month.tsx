@@ -24,7 +24,7 @@ import { Remarks } from "./findings";
 import { Decision, EndDeletions, outcomeOf, Undo } from "./receipt";
 import { HowItWrites } from "./record";
 import { lastVersion, undoTarget } from "./versions";
-import { effectOfApproval, endInWords, rowsThatCount } from "./words";
+import { effectOfApproval, endInWords, rowsThatCount, shownState } from "./words";
 
 interface Entry {
   delivery: Delivery;
@@ -168,10 +168,10 @@ function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & {
   ];
 
   return (
-    <li class="stack" data-tone={toneOf(state)}>
+    <li class="stack" data-tone={toneOf(shownState(state, receipt))}>
       <div class="row spread">
         <div>
-          <b>{titleOf({ delivery, receipt })}</b> <Badge state={state} />
+          <b>{titleOf({ delivery, receipt })}</b> <Badge state={shownState(state, receipt)} />
           <p class="muted">{receipt?.keeps_deletions ? outcomeOf(receipt) : facts.filter(Boolean).join(" · ")}</p>
         </div>
         <div class="row no-print">
@@ -188,14 +188,19 @@ function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & {
       {state === "held" && (
         <Notice tone="info">
           {receipt ? outcomeOf({ ...receipt, state }) : outcomeText.held}{" "}
-          {!receipt?.nothing_to_send && <b>{effectOfApproval(delivery)}</b>}
+          {!receipt?.nothing_to_send && <b>{effectOfApproval(delivery, receipt)}</b>}
         </Notice>
       )}
-      {state === "rejected" && receipt?.held_for && <Notice tone="bad">{endInWords(receipt.held_for)}</Notice>}
+      {state === "rejected" && receipt?.held_for && (
+        <Notice tone={toneOf(shownState(state, receipt)) ?? "info"}>{endInWords(receipt.held_for)}</Notice>
+      )}
       {receipt && !receipt.nothing_to_send && (state === "live" || state === "held") && <Remarks receipt={receipt} />}
       {state === "deletions" && <EndDeletions delivery={delivery} reload={reload} />}
       {state === "held" && (sends || can("approve")) && (
-        <Decision delivery={{ ...delivery, results: receipt?.results }} reload={reload} />
+        <Decision
+          delivery={{ ...delivery, results: receipt?.results, needs_mode: receipt?.needs_mode }}
+          reload={reload}
+        />
       )}
     </li>
   );

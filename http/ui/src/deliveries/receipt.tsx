@@ -17,7 +17,7 @@ import { Await, Notice, toneOf } from "../widgets/notice";
 import { Corrections } from "./corrections";
 import { Findings, Understood } from "./findings";
 import { lastVersion, undoTarget } from "./versions";
-import { effectOfApproval, endInWords } from "./words";
+import { effectOfApproval, endInWords, shownState } from "./words";
 
 type Shown = Receipt & { undo?: string; effect?: string };
 
@@ -32,7 +32,7 @@ async function readReceipt(id: string): Promise<Shown> {
   const last = lastVersion(listed, siblings);
   const now =
     last !== listed && last.state === "live" ? await read<Receipt>(v1`/deliveries/${last.delivery_id}`) : receipt;
-  return { ...now, state: last.state, effect: effectOfApproval(last), undo: undoTarget(last, siblings, now) };
+  return { ...now, state: last.state, effect: effectOfApproval(last, now), undo: undoTarget(last, siblings, now) };
 }
 
 /** Each month of a rolling export has its receipt. Only the job has the file's totals, for as long as it is kept. */
@@ -69,9 +69,9 @@ interface Props {
   reload(): void;
 }
 
-export function outcomeOf({ state = "", keeps_deletions, nothing_to_send }: Receipt) {
+export function outcomeOf({ state = "", keeps_deletions, nothing_to_send, held_for }: Receipt) {
   if (keeps_deletions && state !== "deletions") return resultText.deletionsEnded;
-  return (nothing_to_send && emptyMonth.outcomes[state]) || outcomeText[state];
+  return (nothing_to_send && emptyMonth.outcomes[state]) || outcomeText[shownState(state, { held_for })];
 }
 
 function Details({ receipt, reload }: Props) {
@@ -86,7 +86,7 @@ function Details({ receipt, reload }: Props) {
         actions={period && <a href={linkTo("month", { table, source, period })}>{month.open}</a>}
       >
         {state && (
-          <Notice tone={open > 0 ? "warn" : (toneOf(state) ?? "info")}>
+          <Notice tone={open > 0 ? "warn" : (toneOf(shownState(state, receipt)) ?? "info")}>
             <b>{outcomeOf(receipt)}</b>
             {open > 0 && <p>{t.deliveries.stillOpen(open)}</p>}
             {state === "held" && isFile && receipt.effect && <p>{receipt.effect}</p>}
@@ -145,7 +145,7 @@ function Details({ receipt, reload }: Props) {
 }
 
 interface Acting {
-  delivery: Pick<Receipt, "delivery_id" | "accepted" | "results" | "nothing_to_send">;
+  delivery: Pick<Receipt, "delivery_id" | "accepted" | "results" | "nothing_to_send" | "needs_mode">;
   reload(): void;
 }
 
@@ -223,7 +223,16 @@ export function Decision({ delivery, reload }: Acting) {
   }
   return (
     <div class="row no-print">
-      {delivery.results?.reused ? (
+      {delivery.needs_mode ? (
+        <>
+          <Action primary run={() => decide("approve", { mode: "append" })}>
+            {month.approveAdding}
+          </Action>
+          <Confirm verb={month.approveReplacing} run={() => decide("approve", { mode: "replace" })}>
+            <p>{month.replacingEffect}</p>
+          </Confirm>
+        </>
+      ) : delivery.results?.reused ? (
         <Confirm verb={t.deliveries.approve} run={() => decide("approve")}>
           <p>{resultText.approveReused(delivery.results.reused)}</p>
         </Confirm>

@@ -11,11 +11,11 @@ import { reasonText } from "../text/reasons";
 export const plainWords = (message: string) =>
   sentence(message.replace(/; [^;\n]*(\w=|assay |[A-Z]{5} [A-Z]{3})[^;\n]*/g, "").replace(/(?<!")\bNULL\b/g, "empty"));
 
+const OVERTAKEN = "a later file of its slot came";
+
 /** Says why a held delivery no longer waits. Any other reason is a steward's own. */
 export const endInWords = (reason = "") =>
-  reason.startsWith("a later file of its slot came")
-    ? t.deliveries.overtaken
-    : reason.replace(/^withdrawn by/, t.deliveries.withdrawnBy);
+  reason.startsWith(OVERTAKEN) ? t.deliveries.overtaken : reason.replace(/^withdrawn by/, t.deliveries.withdrawnBy);
 
 /** Explains why a row was rejected. */
 export function reasonInWords(reason: string): string {
@@ -80,5 +80,12 @@ export function remarksOf(receipt: Facts & Partial<Receipt>): { warnings: string
 export const rowsThatCount = ({ accepted, superseded_rows = 0 }: Delivery) => accepted - superseded_rows;
 
 /** Says what the approval of a held file does to its month. */
-export const effectOfApproval = ({ period, append }: Delivery & { append?: boolean }) =>
-  period && (append ? month.heldAdds : month.heldReplaces);
+export const effectOfApproval = ({ period, append }: Delivery & { append?: boolean }, receipt?: Receipt) =>
+  period && (receipt?.needs_mode ? month.heldUndecided : append ? month.heldAdds : month.heldReplaces);
+
+/** A held file that its sender took back, or that a later one displaced, was declined by nobody. */
+export function shownState(state: string, { held_for = "" }: Partial<Receipt> = {}) {
+  if (state !== "rejected") return state;
+  if (held_for.startsWith(OVERTAKEN)) return "superseded";
+  return held_for.startsWith("withdrawn by") ? "reverted" : state;
+}

@@ -14,7 +14,7 @@ const decided = (mode: Mode) => splitList(route.value.params[mode]);
 
 export const decide = (params: Params) => redirect(linkWith(params));
 
-/** What a file does to the rows that its period has. There is no default, because either can do harm. */
+/** What a file does to the rows that its period has. Only a corrected month needs no decision. */
 export const modeOf = (period = "") =>
   (["append", "replace"] as const).find((mode) => decided(mode).includes(period || WHOLE));
 

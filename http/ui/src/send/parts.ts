@@ -87,7 +87,10 @@ export async function checkWhole(
   const { source, period = "", amends } = params;
   const outcome: Outcome = { filename, part: { names: [filename], period: String(period), records: 0 } };
   try {
-    outcome.receipt = await rehearse(id, params, abort, report);
+    const mode = params.mode ?? (period && !amends ? "replace" : undefined);
+    outcome.receipt = await rehearse(id, { ...params, mode }, abort, report);
+    // Such a table cannot tell a correction from other rows.
+    if (table.reference || !(table.key || table.subject?.column)) outcome.receipt.needs_mode = true;
   } catch (error) {
     outcome.problem = problemOf(error);
   }
@@ -118,7 +121,7 @@ export interface Row extends Outcome {
 }
 
 /**
- * Lists the parts of all uploads by month. A month that has rows already is kept, until the sender decides.
+ * Lists the parts of all uploads by month. A month that would lose results is kept, until the sender decides.
  * `loaded` has the deliveries that this page has made, which a further check also finds to be duplicates.
  */
 export function rowsOf(checked: [StoredUpload, Split][], loaded: string[] = []): Row[] {
@@ -127,7 +130,7 @@ export function rowsOf(checked: [StoredUpload, Split][], loaded: string[] = []):
     if (problem) return problem.code === "same-slot" ? "rival" : "failed";
     if (!receipt) return "left out";
     if (receipt.duplicate || !receipt.rehearsal) return "in";
-    return part.existing_rows === undefined || modeOf(part.period) ? "ready" : "kept";
+    return part.existing_rows !== undefined && receipt.needs_mode && !modeOf(part.period) ? "kept" : "ready";
   };
   const rows = checked.flatMap(([upload, { files, spent = false }]) =>
     files.map((file): Row => ({ ...file, upload, spent, repeat: repeats(file), state: stateOf(file) })),

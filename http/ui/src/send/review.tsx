@@ -44,8 +44,8 @@ function paramsOf({ table, source, slot }: Props, id: string, omitted: string[] 
   const common = { ...readingOptions(), table: table.name, force, max_rejects, columns, missing_key };
   if (slot?.amends) return { ...common, ...slot };
   if (slot) {
-    const adds = modeOf(String(slot.period ?? "")) === "append";
-    return { ...common, ...slot, mode: adds ? "append" : table.reference ? "replace" : undefined };
+    const mode = modeOf(String(slot.period ?? "")) ?? (table.reference ? "replace" : undefined);
+    return { ...common, ...slot, mode };
   }
   const periods = { ...chosenMonths()[id], ...Object.fromEntries(omitted.map((name) => [name, ""])) };
   return { ...common, source, split_column, append, periods: JSON.stringify(periods) };

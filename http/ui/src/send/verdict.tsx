@@ -23,7 +23,8 @@ function lossesOf({ state, receipt }: Row): string[] {
     ...(receipt.comparison?.differences?.filter(({ check }) => check === "rows") ?? []),
   ];
   const warnings = receipt.warnings.filter((warning) => effects.some((effect) => warning.startsWith(effect.text)));
-  return remarksOf({ ...receipt, warnings }).warnings;
+  const lacking = receipt.notes?.filter((note) => note.startsWith("this file lacks")) ?? [];
+  return remarksOf({ ...receipt, held_for: "", warnings: [...lacking, ...warnings] }).warnings;
 }
 
 export const warningsAbout = (row: Row) =>
@@ -97,15 +98,12 @@ export const isAboutReading = (problem: Problem) => isAboutHeadings(problem) || 
 function AddOrReplace({ row, table }: Pick<Props, "row" | "table">) {
   const id = useId();
   const { period, existing_rows: before = 0, held_files: held = 0 } = row.part;
-  const { accepted } = row.receipt!;
+  const { accepted, needs_mode, mapping } = row.receipt!;
+  const chosen = modeOf(period) ?? (needs_mode ? undefined : "replace");
+  const byKey = mapping?.missing_key === "generate" ? text.addWithoutNumbers : text.addByKey;
   const option = (mode: Mode, label: string, effects: string[]) => (
     <label class="check">
-      <input
-        type="radio"
-        name={id}
-        checked={modeOf(period) === mode}
-        onChange={() => decide(withMode([period], mode))}
-      />
+      <input type="radio" name={id} checked={chosen === mode} onChange={() => decide(withMode([period], mode))} />
       <span>
         <b>{label}</b>{" "}
         {effects.map((effect) => (
@@ -117,7 +115,7 @@ function AddOrReplace({ row, table }: Pick<Props, "row" | "table">) {
   return (
     <fieldset class="stack">
       <legend>{text.has(before, !!table.reference)}</legend>
-      {option("append", text.add, [table.key ? text.addByKey : text.addEffect(before, accepted)])}
+      {option("append", text.add, [table.key ? byKey : text.addEffect(before, accepted)])}
       {option("replace", text.replace, [
         held ? text.replaceHeld(held, accepted) : text.replaceEffect(before, accepted),
         ...lossesOf(row).filter((loss) => !/^This file has \d+ rows?, and replaces \d+$/.test(loss)),

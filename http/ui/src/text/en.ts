@@ -24,6 +24,7 @@ export const t = {
     with_rejects: "Rejected rows",
     held: "Held for approval",
     rejected: "Declined",
+    declined: "File declined",
     superseded: "Replaced",
     reverted: "Undone",
     retired: "Retired",

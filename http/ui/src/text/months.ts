@@ -40,8 +40,10 @@ export const batch = {
     `${list ? "The list" : "This month"} already has ${count(n, "row")}. What should this file do?`,
   add: "Add to them",
   addEffect: (before: number, n: number) =>
-    `There will be ${count(before + n, "row")}. Choose this for new rows only: one that is already there counts twice.`,
+    `There will be ${count(before + n, "row")}. Choose this for new rows only: one that is already there counts twice, and so does a rejected row that you both add and correct.`,
   addByKey: "They stay. New results join them, and one that is already there counts once, in its latest version.",
+  addWithoutNumbers:
+    "They stay. A line that is already there counts once. Your results have no numbers, so a line that you have changed counts beside its earlier version.",
   replace: "Replace them",
   replaceEffect: (before: number, n: number) =>
     `This removes ${count(before, "row")}, and leaves ${number(n)}. Choose it for a complete new version. You can undo it.`,
@@ -84,6 +86,8 @@ export const cells = {
   unkept: "This browser cannot keep what you type safely. Save before you leave the page.",
   nothingChanged: "Change a cell first.",
   saved: (n: number) => `Corrected and loaded: ${count(n, "row")}.`,
+  held: (n: number) =>
+    `Held until a data steward approves, and not loaded yet: ${count(n, "row")}. Do not correct these again.`,
   refused: (n: number) => `Still wrong, and not loaded: ${count(n, "row")}. See the marked cells.`,
   noneOpen: "No rejected rows are left.",
   asFile: "Correct them in a file instead",
@@ -99,6 +103,12 @@ export const month = {
   correction: "Correction",
   heldAdds: "Once approved, it adds to the month's other files.",
   heldReplaces: "Once approved, it replaces any files that were sent for this month before it.",
+  heldUndecided:
+    "The month has other results. A data steward decides whether this file adds to them or replaces them. You can also send it again, and choose.",
+  approveAdding: "Add to the month",
+  approveReplacing: "Replace the month",
+  replacingEffect: "The files that were sent for this month before it no longer count. You can undo this.",
+  noResults: "No results",
   statement: "SQL statement",
   changedSince: "changed since",
   deletions: (n: number, file = "an earlier file") => `${count(n, "row")} deleted from ${file}`,

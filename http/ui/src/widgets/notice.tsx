@@ -71,7 +71,7 @@ export function Await<T>({ value, children }: { value: Loading<T>; children: (da
 const tones: Record<Tone, string[]> = {
   good: ["loaded", "live", "ready", "healthy", "succeeded", "active", "approved"],
   warn: ["late", "with_rejects", "draining", "drained", "degraded", "retrying", "expired", "set_aside"],
-  bad: ["missing", "rejected", "failed", "unreachable", "not ready", "down", "failing"],
+  bad: ["missing", "rejected", "declined", "failed", "unreachable", "not ready", "down", "failing"],
   info: ["held", "loading", "running", "busy", "cold", "partly_cold", "applied"],
 };
 

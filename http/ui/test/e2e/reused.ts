@@ -8,7 +8,7 @@ const sql = (statement: string) => api("POST", "/sql", statement, 1);
 
 async function load(period: string, rows: string): Promise<string> {
   const file = `id,patient,value ${rows} `.replaceAll(" ", "\n");
-  const answer = await api("PUT", `/tables/keyed/load?source=Northside&period=${period}`, file, 1);
+  const answer = await api("PUT", `/tables/keyed/load?mode=replace&source=Northside&period=${period}`, file, 1);
   return `receipt?id=${(await answer.json()).delivery_id}`;
 }
 

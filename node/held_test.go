@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/node/awaiting"
 )
 
@@ -21,7 +22,15 @@ func (s site) withWards() site {
 }
 
 func (s site) deliverWard(month string, number int) *ingest.Receipt {
-	return s.deliver("wards", "H1", month, fmt.Sprintf("id,taken,value\nR%d,%s-15,1\n", number, month))
+	r, err := s.loadWard(month, number, write.AckDefault)
+	s.must(err)
+	return r
+}
+
+// loadWard sends one result without a mode.
+func (s site) loadWard(month string, number int, ack write.Ack) (*ingest.Receipt, error) {
+	body := strings.NewReader(fmt.Sprintf("id,taken,value\nR%d,%s-15,1\n", number, month))
+	return s.node.Loader().Load(s.ctx, &ingest.Request{Table: "wards", Source: "H1", Period: month, Body: body, Ack: ack})
 }
 
 func TestAnswerNamesEveryHeldFile(t *testing.T) {
@@ -47,7 +56,7 @@ func TestAnswerNamesEveryHeldFile(t *testing.T) {
 
 func TestSenderLearnsOfAHoldAndADecline(t *testing.T) {
 	s := openQuietSite(t, nil).withWards()
-	s.sql("CREATE USER clerk WITH source = 'H1'")
+	s.sql("CREATE USER clerk ATTRIBUTE source = 'H1'")
 	s.sql("GRANT hospital TO clerk")
 	s.sql("GRANT SELECT, LOAD ON wards TO hospital")
 	expect := func(want string, isMarked bool) {

@@ -109,8 +109,11 @@ func (s site) eventually(what string, holds func() bool) {
 
 func (s site) deliver(table, source, period, csv string) *ingest.Receipt {
 	s.Helper()
-	r, err := s.node.Loader().Load(s.ctx,
-		&ingest.Request{Table: table, Source: source, Period: period, Force: true, Body: strings.NewReader(csv)})
+	req := &ingest.Request{Table: table, Source: source, Period: period, Force: true, Body: strings.NewReader(csv)}
+	if source != "" || period != "" {
+		req.Mode = ingest.ModeReplace
+	}
+	r, err := s.node.Loader().Load(s.ctx, req)
 	s.must(err)
 	return r
 }

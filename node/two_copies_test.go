@@ -22,11 +22,6 @@ func isMirrored(dir string, r *ingest.Receipt) bool {
 	return strings.Contains(names, r.Segments[0].ID.String()) && strings.Contains(names, r.DeliveryID.String())
 }
 
-func (s site) loadWard(line string, ack write.Ack) (*ingest.Receipt, error) {
-	body := strings.NewReader("id,taken,value\n" + line + ",2025-01-15,1\n")
-	return s.node.Loader().Load(s.ctx, &ingest.Request{Table: "wards", Source: "H1", Period: "2025-01", Body: body, Ack: ack})
-}
-
 func TestReceiptMeansTwoCopies(t *testing.T) {
 	dir := t.TempDir()
 	s := openSite(t, map[string]string{"mirror": "file://" + dir}).withWards()
@@ -36,23 +31,22 @@ func TestReceiptMeansTwoCopies(t *testing.T) {
 		}
 	}
 
-	held, err := s.loadWard("R4", write.AckLocal)
+	held, err := s.loadWard("2025-01", 4, write.AckLocal)
 	s.must(err)
 	s.eventually("the copy of a held file that did not wait for it", func() bool { return isMirrored(dir, held) })
 }
 
 func TestOnlyAListOfPatientsPassesAFailingMirror(t *testing.T) {
 	dir := t.TempDir()
-	s := openSite(t, map[string]string{"mirror": "file://" + dir}).withWards().withLabs()
-	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
+	s := openSite(t, map[string]string{"mirror": "file://" + dir}).withWards().withWishes("")
 	kept := filepath.Join(dir, "kept")
 	s.must(os.Rename(kept, kept+".away"))
 	s.must(os.WriteFile(kept, nil, 0o600)) // no segment can be written below it
 
-	if _, err := s.loadWard("R2", write.AckDefault); !errcode.Is(err, "no-second-copy") {
+	if _, err := s.loadWard("2025-01", 2, write.AckDefault); !errcode.Is(err, "no-second-copy") {
 		t.Errorf("a load gives %v", err)
 	}
-	_, err := s.loadWard("R3", write.AckLocal)
+	_, err := s.loadWard("2025-01", 3, write.AckLocal)
 	s.must(err)
 	s.deliver("opt_outs", "", "", "source,patient\nH1,P1\n")
 	s.expect("SELECT patient FROM opt_outs", "P1", "")

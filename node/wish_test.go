@@ -372,7 +372,7 @@ func TestRevertRestoresACorrection(t *testing.T) {
 		s := openQuietSite(t, nil).withWishes(", month TEXT" + wishKeys["key"])
 		load := func(period, lines string) *ingest.Receipt {
 			req := &ingest.Request{Table: "labs", Source: "H3", Period: period, Body: strings.NewReader(wishColumns + lines)}
-			req.Options.PeriodColumn = periodColumn
+			req.Mode, req.Options.PeriodColumn = ingest.ModeReplace, periodColumn
 			r, err := s.node.Loader().Load(s.ctx, req)
 			s.must(err)
 			return r

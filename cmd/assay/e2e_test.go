@@ -20,6 +20,9 @@ import (
 func put(t testing.TB, base, table, source, period string, body []byte) (int, string) {
 	t.Helper()
 	values := url.Values{"source": {source}, "period": {period}}
+	if source != "" || period != "" {
+		values.Set("mode", "replace")
+	}
 	req, err := http.NewRequest(http.MethodPut, base+"/v1/tables/"+table+"/load?"+values.Encode(),
 		bytes.NewReader(body))
 	if err != nil {

@@ -144,6 +144,9 @@ func (h *keyedHistory) next(lab *laboratory) *labExport {
 
 func (h *keyedHistory) load(n *sampleNode, e *labExport, parameters, body string) (r ingest.Receipt) {
 	request := fmt.Sprintf("PUT /v1/tables/labs/load?source=%s&period=%s%s", e.lab.name, month(e.month), parameters)
+	if len(e.replaced) > 0 {
+		request += "&mode=replace"
+	}
 	h.t.Log(request)
 	got := n.ask("", request+" "+body)
 	if got.Status > http.StatusAccepted || json.Unmarshal([]byte(got.Body), &r) != nil || r.Results == nil {

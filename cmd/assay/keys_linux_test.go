@@ -47,6 +47,9 @@ func (n *keyedNode) sql(text string) string {
 }
 
 func keyedLoad(period, rows string) string {
+	if !strings.Contains(period, "mode=") && !strings.Contains(period, "amends=") {
+		period += "&mode=replace"
+	}
 	return "PUT /v1/tables/labs/load?source=H1&period=" + period + " " + keyedHeader +
 		strings.ReplaceAll(rows, " ", "\n")
 }

@@ -61,7 +61,7 @@ func changeInEveryWay(t *testing.T, b *bucket, committed func(table string)) {
 			value++
 			body = fmt.Appendf(body, "%d,P%d-%[1]d,%[3]d\n", id, hospital, value)
 		}
-		b.send(t, table, fmt.Sprintf("source=H%d&period=%s", hospital, month(period)), string(body))
+		b.send(t, table, fmt.Sprintf("mode=replace&source=H%d&period=%s", hospital, month(period)), string(body))
 		committed(table)
 	}
 	for round := range 4 {

@@ -219,12 +219,12 @@ func TestMirrorOnS3(t *testing.T) {
 func (b *bucket) outage(t *testing.T) {
 	b.Stop()
 	for i := range 5 {
-		b.send(t, "late", fmt.Sprintf("source=H%d&period=p", i), fmt.Sprintf("a\n%d\n", i))
+		b.send(t, "late", fmt.Sprintf("source=H%d&period=p&ack=local", i), fmt.Sprintf("a\n%d\n", i))
 	}
 
 	b.p.kill()
 	b.p = serve(b.t, b.bin, b.data, "--mirror", b.url)
-	b.send(t, "late", "source=H0&period=p", "a\n100\n")
+	b.send(t, "late", "source=H0&period=p&ack=local", "a\n100\n")
 	if got := queryCSV(t, b.p.url, "SELECT SUM(a) FROM late"); !strings.Contains(got, "110") {
 		t.Errorf("while the server is away: %q", got)
 	}

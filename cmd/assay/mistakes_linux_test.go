@@ -119,7 +119,7 @@ func (r *mistakeRig) send(n int, options string) string {
 	for _, p := range r.rows[n] {
 		body += fmt.Sprintf("P%d,%d\n", p, p)
 	}
-	target := r.base() + "/v1/tables/labs/load?ack=mirror&source=H1&period=" + month(n) + options
+	target := r.base() + "/v1/tables/labs/load?ack=mirror&mode=replace&source=H1&period=" + month(n) + options
 	req, err := http.NewRequest(http.MethodPut, target, strings.NewReader(body))
 	noError(r.t, err)
 	_, text := do(r.t, req)

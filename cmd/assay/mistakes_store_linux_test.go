@@ -179,7 +179,7 @@ func TestStartWhileTheStoreIsDown(t *testing.T) {
 
 			r.restart((*process).kill, func() { down.Store(true) })
 			r.await("SELECT MAX(v % 10) AS v FROM labs WHERE _period = '"+month(2)+"'", "v\n2\n")
-			put(t, r.base(), "labs", "H2", month(2), []byte("patient,v\nX,0\n"))
+			send(t, http.MethodPut, r.base()+"/v1/tables/labs/load?ack=local&source=H2&period="+month(2), "patient,v\nX,0\n")
 			down.Store(false)
 			r.healthy()
 			r.loadNext()

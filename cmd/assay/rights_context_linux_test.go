@@ -92,7 +92,7 @@ func newStudyWalk(t *testing.T, seed int) *studyWalk {
 
 	for i, source := range []string{"H1", "H2"} {
 		for _, period := range walkPeriods {
-			w.do(fmt.Sprintf("PUT /v1/tables/labs/load?source=%s&period=%s&force=1 id,patient,note\n%d,P%[3]d,n%[3]d\n",
+			w.do(fmt.Sprintf("PUT /v1/tables/labs/load?source=%s&period=%s&force=1&mode=replace id,patient,note\n%d,P%[3]d,n%[3]d\n",
 				source, period.name, len(w.slots)))
 			w.slots = append(w.slots, walkSlot{source, period})
 		}

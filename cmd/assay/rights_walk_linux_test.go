@@ -160,7 +160,7 @@ func (w *patientWalk) file(heading string) (source, period, text string) {
 
 func (w *patientWalk) load(table string) {
 	source, period, text := w.file("note")
-	w.try("root", fmt.Sprintf("PUT /v1/tables/%s/load?source=%s&period=%s %s", table, source, period, text))
+	w.try("root", fmt.Sprintf("PUT /v1/tables/%s/load?mode=replace&source=%s&period=%s %s", table, source, period, text))
 }
 
 func (w *patientWalk) grantReaders() {

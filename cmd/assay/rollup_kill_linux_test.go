@@ -82,7 +82,7 @@ func (k *rollupKills) change(round int) {
 			id := round*2990 + row // the first ten amend the month before
 			csv = fmt.Appendf(csv, "%d,P%d,T%d,%d.5\n", id, id%200, k.rng.IntN(9), k.rng.IntN(40))
 		}
-		k.call(k.root, "PUT", fmt.Sprintf("/v1/tables/labs/load?source=H%d&period=%s", source, month(round)), string(csv))
+		k.call(k.root, "PUT", fmt.Sprintf("/v1/tables/labs/load?mode=replace&source=H%d&period=%s", source, month(round)), string(csv))
 	}
 	source := []string{"'H0'", "'H1'", "NULL"}[k.rng.IntN(3)]
 	k.sql(k.root, fmt.Sprintf("INSERT INTO opt_outs (source, patient) VALUES (%s, 'P%d')", source, k.rng.IntN(200)))

@@ -42,7 +42,8 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID, choices txn.Cho
 	if held != nil { // whoever may take a live file back need not wait for a steward to decline this one
 		by := caller.Principal().Name
 		reason := coverage.WithdrawnPrefix + cmp.Or(by, "its sender")
-		if r, err := l.writer.Receipts().Decode(ctx, d); err == nil && r.SentBy != by && caller.Decide(delivery) == nil {
+		r, err := l.writer.Receipts().Decode(ctx, d)
+		if err == nil && r.SentBy != by && caller.Decide(delivery) == nil {
 			reason = "declined by " + cmp.Or(by, "a steward") // so that its sender is told
 		}
 		return l.decide(ctx, &catalog.DecideDelivery{

@@ -161,7 +161,8 @@ func (c *coverFinder) addSummary(read completeness.Read, via route) {
 		if !ok || in.List {
 			return false
 		}
-		return c.all || input.Summary || c.attendance(read.Snap, input) != nil || c.coverOfHeld(read.Snap, input) != nil
+		hasGaps := c.attendance(read.Snap, input) != nil || c.coverOfHeld(read.Snap, input) != nil
+		return c.all || input.Summary || hasGaps
 	}
 	if err != nil || via.depth == maxSummaryDepth || !slices.ContainsFunc(state.Inputs, matters) {
 		return

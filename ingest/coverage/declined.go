@@ -29,7 +29,8 @@ func RecentlyDeclined(snap *catalog.Snapshot, all []*catalog.Held, now time.Time
 			return later.Slot() == d.Slot() && later.LoadedAt > d.LoadedAt && makesUp
 		}
 		heldFollows := func(other *catalog.Held) bool { return follows(&other.Delivery) }
-		if !slices.ContainsFunc(snap.Slot(d.Table, d.Source, d.Period), follows) && !slices.ContainsFunc(all, heldFollows) {
+		live := snap.Slot(d.Table, d.Source, d.Period)
+		if !slices.ContainsFunc(live, follows) && !slices.ContainsFunc(all, heldFollows) {
 			declined = append(declined, h)
 		}
 	}

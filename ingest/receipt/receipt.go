@@ -86,7 +86,7 @@ type Receipt struct {
 
 	NothingToSend string `json:"nothing_to_send,omitempty"` // the reason for which the period is declared empty
 
-	NeedsMode       bool `json:"needs_mode,omitempty"`         // of a held or rehearsed file: it is no correction of its period
+	NeedsMode       bool `json:"needs_mode,omitempty"`         // it is no correction of its period
 	Remembered      bool `json:"columns_remembered,omitempty"` // Mapping was confirmed with an earlier file
 	DecimalDeclared bool `json:"decimal_declared,omitempty"`   // Dialect.Decimal is not just the default
 	KeepsDeletions  bool `json:"keeps_deletions,omitempty"`    // of a file that has left

@@ -81,7 +81,9 @@ func (r Rows) ReadCurrent(
 	for _, at := range ordinals {
 		columns = append(columns, t.Columns[at].ID)
 	}
-	segments := slices.DeleteFunc(slices.Clone(Segments(snap, d.ID)), func(s schema.Segment) bool { return s.IsShelved() })
+	segments := slices.DeleteFunc(slices.Clone(Segments(snap, d.ID)), func(s schema.Segment) bool {
+		return s.IsShelved()
+	})
 
 	wide := &batch.Batch{Cols: make([]*batch.Vector, len(t.Columns))}
 	return r.Read(ctx, t, columns, segments, func(b *batch.Batch) {

@@ -124,8 +124,9 @@ func (w *Writer) AwaitCommit(ctx context.Context, durability Durability, d *cata
 
 func (w *Writer) awaitMirror(ctx context.Context, durability Durability, d *catalog.Delivery, index uint64) error {
 	if durability.isImplied {
+		limit := impliedMirrorWait + time.Duration(d.Bytes/mirrorBytesPerSecond)*time.Second
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, impliedMirrorWait+time.Duration(d.Bytes/mirrorBytesPerSecond)*time.Second)
+		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
 	}
 	if err := w.Mirror.WaitCommand(ctx, index); err != nil {

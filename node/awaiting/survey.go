@@ -57,7 +57,8 @@ func NewSurvey(snap *catalog.Snapshot) *Survey {
 	for _, t := range snap.Tables() {
 		all := snap.HeldOf(t.ID)
 		declined := coverage.RecentlyDeclined(snap, all, time.Now())
-		for _, h := range append(slices.DeleteFunc(all, func(h *catalog.Held) bool { return h.Rejected }), declined...) {
+		waiting := slices.DeleteFunc(all, func(h *catalog.Held) bool { return h.Rejected })
+		for _, h := range append(waiting, declined...) {
 			held := heldDelivery{id: h.Delivery.ID, table: t, source: h.Delivery.Source}
 			held.name = hospitalName(snap, held.source)
 			held.period, held.adds = h.Delivery.Period, h.Delivery.Append

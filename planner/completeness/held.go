@@ -94,7 +94,8 @@ func (h *HeldFiles) Describe(s Shortfall, table string) string {
 		parts = append(parts, fmt.Sprintf("%.40s (%s)", code, strings.Join(files, "; ")))
 	}
 
-	text := fmt.Sprintf("held files do not count in %s; the answer is incomplete for %s", table, strings.Join(parts, ", "))
+	text := fmt.Sprintf("held files do not count in %s; the answer is incomplete for ", table)
+	text += strings.Join(parts, ", ")
 	if more := s.Lacking - len(s.first); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}

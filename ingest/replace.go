@@ -188,7 +188,7 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 // describeLoss says why the file is no corrected version of its period's live and held files, or returns "".
 func (c *conversion) describeLoss(live, held []*catalog.Delivery) (loss string, isAboutHeld bool) {
 	req, all := c.ld.req, slices.Concat(live, held)
-	occupied := fmt.Sprint("the period already has another file, with ", plural.Count(stored.AcceptedRows(all), "row"))
+	occupied := "the period already has another file, with " + plural.Count(stored.AcceptedRows(all), "row")
 	switch {
 	case len(all) == 0 || !c.canWait():
 		return "", false

@@ -225,7 +225,8 @@ func TestHeldCorrectionCannotRepeatALine(t *testing.T) {
 		}
 		return must(r.loader.Correct(t.Context(), first.DeliveryID, edits)).Receipt
 	}
-	held := correct(map[int64]string{79: wardLines(77, 78), 80: strings.Replace(wardLines(78, 79), "R000078", "R000001", 1)})
+	ofAnotherPatient := strings.Replace(wardLines(78, 79), "R000078", "R000001", 1)
+	held := correct(map[int64]string{79: wardLines(77, 78), 80: ofAnotherPatient})
 	correct(map[int64]string{79: wardLines(77, 78)})
 
 	_, err := r.approveAs(held, "")

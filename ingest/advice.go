@@ -21,7 +21,7 @@ import (
 
 // withCommand adds the command that would load the file to an error, for both curl and the command line. If that
 // command leaves records out, the way to keep them comes first.
-func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) *errs.Error {
+func (c *conversion) withCommand(e *errs.Error) *errs.Error {
 	req, records := c.ld.req, c.reader.Counts.Lines()
 	if !c.complete {
 		return e.WithHint(
@@ -41,9 +41,9 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) *errs.E
 	if c.target.Version == 0 {
 		c.ld.alterTemplate(&remedy)
 	}
-	params := req.paramsWith(fixes)
+	params := req.paramsWith(nil)
 	if len(remedy.Readings) > 0 && c.measured.Value != 0 {
-		return askForNotation(e, params, remedy.Readings, fixes != nil)
+		return askForNotation(remedy.Readings)
 	}
 	maps.Copy(params, remedy.Options)
 
@@ -54,11 +54,9 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) *errs.E
 	case loadsNothing && len(remedy.Alterations) > 0:
 		first = fmt.Sprintf("first run: %s; then ", c.commands(remedy.Alterations))
 		remaining -= remedy.Kept
-	case loadsNothing && fixes == nil:
+	case loadsNothing:
 		e.Detail += formatNotes(notes)
 		return e.WithHint("no option is known to make these records fit: %s%s", mend, c.typeAdvice())
-	case loadsNothing: // a higher limit would replace the slot with no rows at all
-		first, remaining = "first "+mend+"; then ", 0
 	case len(remedy.Alterations) > 0:
 		first = fmt.Sprintf("to keep the rejected results, first run: %s; with or without them, ",
 			c.commands(remedy.Alterations))
@@ -84,19 +82,13 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) *errs.E
 	return e.WithHint("%sthis command loads the file: %s", first, advise.Command(req.FileName, req.Table, params))
 }
 
-// askForNotation leaves the choice between notations to the sender, since the wrong one would change results. A refusal
-// with a mapping keeps its proposal, and the question follows once that is accepted.
-func askForNotation(e *errs.Error, params map[string]string, choices []advise.Reading, hasMapping bool) *errs.Error {
+// askForNotation leaves the choice between notations to the sender, since the wrong one would change results.
+func askForNotation(choices []advise.Reading) *errs.Error {
 	var readings []infer.Reading
 	for _, r := range choices {
 		readings = append(readings, infer.Reading{Option: r.Option, Value: r.Value, Effect: r.Effect})
 	}
-	question := infer.Ask(fmt.Sprintf("column %q can be read in several ways", choices[0].Column), readings...)
-	if !hasMapping {
-		return question
-	}
-	e.Detail += formatParams(params)
-	return e.WithHint("beside columns=%s, %s", params["columns"], question.Hint)
+	return infer.Ask(fmt.Sprintf("column %q can be read in several ways", choices[0].Column), readings...)
 }
 
 // paramsWith returns the request's parameters, overridden by others.

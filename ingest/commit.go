@@ -44,6 +44,9 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
 		return duplicate, err
 	}
+	if err := c.checkNotOutdated(); err != nil {
+		return nil, err
+	}
 	if ld.req.Admit != nil {
 		if err := ld.req.Admit(ld.req.Source, ld.req.Period, ld.sha); err != nil {
 			return nil, err

@@ -52,7 +52,6 @@ type conversion struct {
 	totals    *sink.Totals   // of intake
 	measured  drift.Columns
 	roles     *check.Roles      // may be nil
-	months    *slots.Months     // nil unless the sender may have forgotten the period
 	repeats   *supersede.Sample // may be nil
 	tests     *drift.Summary    // set by judge
 	exposed   uint32            // set by judge: the ID of another column that may hold the patients
@@ -159,9 +158,6 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	c.totals.Tests = drift.NewProfile(target.Table, c.measured)
 	roles := check.RoleColumnsOf(ld.snapshot(), target.Table, ld.req.Source)
 	c.roles = check.NewRoles(roles, target.Table, file, plan.Fields)
-	if ld.lacksPeriod(target.Table) {
-		c.months = slots.NewMonths(target.Table, plan.Fields, plan.Rules.Zone)
-	}
 	if c.intake.Screen != nil {
 		c.lines = c.intake.Screen.Lines(c.editor())
 	}
@@ -283,7 +279,6 @@ func (c *conversion) describeChunk(chunk *rows.Chunk, hasOutside bool) {
 		c.repeats.Add(b, hasOutside)
 		c.overlap.Add(b)
 		c.list.Add(b)
-		c.months.Add(b)
 	})
 }
 

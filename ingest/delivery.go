@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest/keys"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -22,8 +23,19 @@ func (l *Loader) FindCommitted(ctx context.Context, tried []schema.ID) (*Receipt
 
 // Receipt returns the current receipt of a delivery.
 func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, error) {
-	delivery = l.AfterMoves(ctx, delivery)
-	return l.writer.Receipts().ForCaller(ctx, l.writer.Caller(ctx), delivery)
+	if h, held := l.cfg.Catalog.Snapshot().Held(delivery); held && l.writer.Caller(ctx).Receipt(delivery) == nil {
+		if loaded, isAnswered := h.LoadedAs(); isAnswered {
+			delivery = loaded
+		}
+	}
+	r, err := l.writer.Receipts().ForCaller(ctx, l.writer.Caller(ctx), l.AfterMoves(ctx, delivery))
+	if err == nil && r.Question != nil && r.State == receipt.StateHeld {
+		// Whoever may not read the file's lines gets the question without examples.
+		if shown, err := l.Answer(ctx, r.DeliveryID, Answer{OnlyShow: true}); err == nil {
+			return shown, nil
+		}
+	}
+	return r, err
 }
 
 // Audit checks a delivery's counts in the catalog against its files; see receipt.Reader.Audit.

@@ -3,6 +3,7 @@
 // Start with [Loader], [Request] and [Receipt], and then follow a load:
 //
 //	load.go         authorize, and open the upload              source, unpack, dialect; profile recalls the source
+//	header.go       read a new header, or ask about it          blueprint; keep.go and answer.go
 //	inspect.go      examine the cells, and choose the types     infer
 //	conversion.go   convert the records, and fill a draft       rows, convert, reject; write
 //	validate.go     count the rejects, and spot a duplicate     slots

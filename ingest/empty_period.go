@@ -11,7 +11,6 @@ import (
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
-	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
@@ -29,8 +28,8 @@ type EmptyPeriod struct {
 
 const maxEmptyReason = 500
 
-// DeclareEmpty holds a delivery without rows for a steward's approval. That delivery is added to its slot, so it cannot
-// replace rows, whatever arrives meanwhile. The reason goes only into the receipt, where an erasure reaches it.
+// DeclareEmpty holds a delivery without rows for a steward's approval. The reason goes only into the receipt, where an
+// erasure reaches it.
 func (l *Loader) DeclareEmpty(ctx context.Context, table string, e EmptyPeriod) (*Receipt, error) {
 	e.Period, e.Reason = calendar.Canonical(e.Period), strings.TrimSpace(e.Reason)
 	t, err := l.checkDeclaration(ctx, table, e)
@@ -53,30 +52,8 @@ func (l *Loader) DeclareEmpty(ctx context.Context, table string, e EmptyPeriod) 
 		return nil, err
 	}
 
-	commit := catalog.CommitDelivery{
-		Delivery: d.Receipt.Delivery(t.ID), Expect: t.Version, Force: true,
-		StartedAt: txn.StartedAt(ctx, l.writer.Snapshot(), started),
-	}
-	commit.Delivery.Options, commit.Delivery.Screened = stored.StatementOptions(), d.Screened
-	commit.Delivery.Append = true
-	write.DescribeFiles(&commit.Delivery, t, d.Sealed)
-	if err := l.writer.Recheck(ctx, t, &commit); err != nil {
-		return nil, err
-	}
-
-	tx := l.committer.Begin()
-	res, err := tx.Commit(ctx, &catalog.HoldDelivery{
-		Commit: commit, Reason: "the source declares that it has nothing to send", At: time.Now().UnixMicro(),
-	})
-	if err != nil {
-		if res, err = tx.ResolveDelivery(ctx, err, t.ID, spec.ID); err != nil {
-			return nil, err
-		}
-	}
-	if err := l.writer.AwaitHold(ctx, durability, res.Delivery, l.writer.Snapshot().Index()); err != nil {
-		return nil, err
-	}
-	return l.Receipt(ctx, res.Delivery.ID)
+	const reason = "the source declares that it has nothing to send"
+	return l.holdWithoutRows(ctx, d, durability, stored.StatementOptions(), reason, started)
 }
 
 func (l *Loader) checkDeclaration(ctx context.Context, table string, e EmptyPeriod) (*schema.Table, error) {

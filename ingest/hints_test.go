@@ -154,7 +154,7 @@ var hintCases = map[string]hintCase{
 	},
 	"no header": {
 		columns: "v INT", file: "a,1,x\nb,2,y\n", says: "add a header line", mended: "k,v,w\na,1,x\nb,2,y\n",
-		rows: hintRows,
+		set: "columns=w:", rows: hintRows,
 	},
 	"header is data": {
 		file: "a,2023,2024\nb,1,2\nc,3,4\n", says: "header=0", set: "header=0", rows: "a,2023,2024|b,1,2|c,3,4",
@@ -212,11 +212,6 @@ var hintCases = map[string]hintCase{
 	"spreadsheet marks": {file: "k,v\na,'007\n", says: "types=text", set: "types=text", rows: "a,'007"},
 
 	// Names.
-	"other names": {columns: "value INT", file: "k,Wert\na,1\nb,2\n", says: "columns=Wert:value", rows: hintRows},
-	"similar name": {
-		earlier: []string{"k,value\nc,3\n", "source=B"}, file: "k,Wert\na,1\n", says: "columns=Wert:value",
-		set: "columns=Wert:value", rows: "a,1,NULL|c,3,NULL",
-	},
 
 	// Notations of a column that became text.
 	"day or month": {

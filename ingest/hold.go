@@ -64,6 +64,9 @@ func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string, cho
 		return nil, err
 	}
 
+	if h, held := l.cfg.Catalog.Snapshot().Held(delivery); held && h.Delivery.HasQuestion() {
+		return l.Answer(ctx, delivery, Answer{Parameters: map[string]string{"mode": choices.Mode}})
+	}
 	if err := l.checkApproval(ctx, delivery); err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/advise"
@@ -21,7 +20,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A source without result numbers delivers to a table with a key by missing_key=generate. Each row gets a random key,
+// A source without result numbers delivers to a table with a key all the same. Each row gets a random key,
 // so the source's files behave as in a table without one. Only a row that its period has already, with the same cells,
 // gets the key of that row, and so counts once. Every key that could be computed again does harm:
 //
@@ -166,7 +165,11 @@ func (c *conversion) resolveMissingKey() error {
 		return errMissingKey(t, at, "; the source's last file had it, so export this one again with it, and use "+
 			"missing_key=generate only if the source no longer has such numbers")
 	}
-	return ld.offerGeneratedKeys(t, at)
+	if ld.req.Source == "" || ld.req.Options.MissingKey != "" {
+		return errMissingKey(t, at, "; if there are no such numbers, missing_key=generate gives each row its own")
+	}
+	c.generated = newKeyGenerator(t, at) // the source has never had such numbers
+	return nil
 }
 
 // numbersResults reports whether a column of the key only tells results apart. Any other column, such as the patient,
@@ -192,19 +195,6 @@ func errMissingKey(t *schema.Table, at int, otherwise string) *errs.Error {
 	return errs.New(errs.Meaning, "missing-key", "the file has no column %q, which the key of table %q needs",
 		name, t.Name).
 		WithHint("if it has another heading, name that with columns=HEADING:%s%s", name, otherwise)
-}
-
-// offerGeneratedKeys returns the refusal that prints the command with missing_key=generate.
-func (ld *load) offerGeneratedKeys(t *schema.Table, at int) error {
-	params := ld.req.paramsWith(map[string]string{profile.MissingKey: profile.GenerateKeys})
-	if ld.isTrial {
-		params["columns"] = ld.req.Options.Columns.String()
-	}
-	e := errMissingKey(t, at, fmt.Sprintf("; if the source has no such numbers, each row can get a key of its own, "+
-		"but then %s; if you accept that, this command loads the file: %s",
-		lossesWithoutKey, advise.Command(ld.req.FileName, ld.req.Table, params)))
-	e.Detail += formatParams(params)
-	return e
 }
 
 // describeGeneratedKeys tells the sender what is lost. It notes the option for the file's corrections, and for the

@@ -15,7 +15,6 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/respell"
-	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
@@ -83,10 +82,7 @@ type load struct {
 	evidence *infer.Evidence // with which the file was last matched to a table
 
 	headings []string // the file's own names for its fields
-	recalled bool     // Options.Columns were remembered, not given
-
-	matched *schema.Table // the definition with which the file was last matched; nil for an inferred new table
-	isTrial bool          // the file is refused already, and is read under a proposed mapping
+	header   headerState
 
 	readOtherwise bool // see distinguishReading
 	answered      bool // see answerFromPeriod
@@ -182,6 +178,9 @@ func (ld *load) unpackConfig() (unpack.Config, error) {
 
 	cfg := opts.unpackConfig()
 	cfg.Table, cfg.TextLimits = table, ld.loader.cfg.Text
+	if answer := ld.req.answer; answer != nil {
+		cfg.Extracted = &answer.extraction
+	}
 	cfg.List = ld.asList(table)
 	cfg.UsualSheet, cfg.UsualCharset = ld.memory.Record.Options["sheet"], ld.memory.Record.Options["encoding"]
 	if mapping != nil {
@@ -274,23 +273,16 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 		return ld.runInferred(ctx, body.Rewind())
 	}
 	ld.headings = file.Headings
-	if ld.rememberedFor(snap, file) != nil || ld.askOfHeadings(file) != nil {
+	if ld.needsReading(snap, file) || ld.askOfHeadings(file) != nil {
 		return spoolInstead()
 	}
 	target, err := ld.headTarget(ctx, snap, file)
-	if _, mismatch := errors.AsType[*headerMismatch](err); mismatch { // a proposal is tried on the whole file
-		return spoolInstead()
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	// Corrections are compared under their final forms.
 	if !target.Streamable || ld.amended != nil && !file.EndsInHead() {
 		return spoolInstead()
-	}
-	if err := ld.suggestMapping(file, target, func() ([][]string, error) {
-		return rows.Sample(ctx, file.Head())
-	}); err != nil {
-		return nil, err
 	}
 	body.Release()
 	c, err := ld.newConversion(file, target)
@@ -364,13 +356,12 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 		*evidence = again
 	}
 	file, target, err := ld.openTarget(ctx, snap, evidence)
-	if err != nil {
+	if unclear, isUnclear := errors.AsType[*unclearHeader](err); isUnclear {
+		return ld.keep(ctx, unclear)
+	} else if err != nil {
 		return ld.duplicateDespite(ctx, table, err)
 	}
 	defer file.Close()
-	if err := ld.suggestMapping(file, target, func() ([][]string, error) { return ld.sampleSpool(ctx) }); err != nil {
-		return nil, err
-	}
 	target.Warnings = append(target.Warnings, (*evidence).Warnings...)
 	target.Weigh(convert.Unusual, (*evidence).Warnings...)
 	ld.remarkOnPatients(target)
@@ -386,44 +377,51 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 func (ld *load) openTarget(
 	ctx context.Context, snap *catalog.Snapshot, evidence **infer.Evidence,
 ) (*dialect.File, *infer.Target, error) {
-	if err := ld.beginUnpivot(ctx, snap, evidence); err != nil {
-		return nil, nil, err
-	}
 	file, err := ld.openSpool(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	ld.headings = file.Headings
-
-	var insufficient bool
-	if ld.recall(snap, file) {
-		// The columns decide which values may be nested, which are merged or split, and which have a known format.
-		movesCells := dialect.HasMerges(ld.input.Rename) || dialect.HasRanges(ld.input.Rename, ld.input.Table)
-		insufficient = file.IsJSON() || movesCells || len(ld.input.Usual.DateFormats) > 0
-	} else {
-		target, err := ld.inferredTarget(ctx, snap, file, *evidence)
-		if err != nil {
-			defer file.Close()
-			return nil, nil, ld.explainMismatch(ctx, file, err)
-		}
-		insufficient = target.Partial || ld.answerFromPeriod(target) || ld.answerFromRecord(target) ||
-			ld.beginRounding(target)
-		if !insufficient {
-			if err := ld.firstQuestion(file, target); err != nil {
-				file.Close()
-				return nil, nil, err
-			}
-			return file, target, nil
-		}
+	target, insufficient, err := ld.deriveTarget(ctx, snap, file, *evidence)
+	if target != nil {
+		return file, target, nil
 	}
 
 	file.Close()
-	if insufficient {
-		if *evidence, err = ld.reexamine(ctx, *evidence); err != nil {
-			return nil, nil, err
-		}
+	if err == nil && insufficient {
+		*evidence, err = ld.reexamine(ctx, *evidence)
+	}
+	if err != nil {
+		return nil, nil, err
 	}
 	return ld.openTarget(ctx, snap, evidence)
+}
+
+// deriveTarget returns no target if it has changed how the file is read. The file must then be opened again.
+func (ld *load) deriveTarget(
+	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
+) (_ *infer.Target, needsEvidence bool, _ error) {
+	ld.headings = file.AsSent().Headings
+	if changed, err := ld.settleHeader(ctx, snap, file); changed || err != nil {
+		// The columns decide which values may be nested, which are merged or split, and which have a known format.
+		movesCells := dialect.HasMerges(ld.input.Rename) || dialect.HasRanges(ld.input.Rename, ld.input.Table)
+		return nil, file.IsJSON() || movesCells || len(ld.input.Usual.DateFormats) > 0, err
+	}
+	if ld.wide.tests != nil && !ld.wide.begun {
+		ld.beginUnpivot(file, evidence)
+		return nil, true, nil
+	}
+
+	target, err := ld.inferredTarget(ctx, snap, file, evidence)
+	if err != nil {
+		return nil, false, err
+	}
+	if target.Partial || ld.answerFromPeriod(target) || ld.answerFromRecord(target) || ld.beginRounding(target) {
+		return nil, true, nil
+	}
+	if err := ld.firstQuestion(file, target); err != nil {
+		return nil, false, err
+	}
+	return target, false, nil
 }
 
 // tableChanged reports whether a commit lost a race against a change to its table.

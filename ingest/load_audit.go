@@ -10,8 +10,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Load reads an upload and commits it. On any error except "outcome-unknown", nothing was committed.
+// Load reads an upload and commits it. On any error except "outcome-unknown", nothing was committed, unless the file
+// has several months and the error names those that were.
 func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
+	if l.takesMonthsFromDates(ctx, req) {
+		return l.loadParts(ctx, req, &SplitOptions{Unit: calendar.Month})
+	}
 	return l.audited(ctx, req, func() (*Receipt, error) {
 		if !l.isRolling(ctx, req) {
 			r, err := l.runLoad(ctx, req)

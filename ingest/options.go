@@ -31,10 +31,11 @@ type Options struct {
 	BadRow     BadRow
 	MaxRejects MaxRejects
 
-	Columns      profile.ColumnMap // overrides the source's mapping
-	SourceColumn string            // a column to fill with Request.Source
-	PeriodColumn string            // a column to fill with Request.Period
-	MissingKey   string            // refuse or generate; empty for what the source's record says
+	profile.Reading // overrides the source's mapping
+
+	SourceColumn string // a column to fill with Request.Source
+	PeriodColumn string // a column to fill with Request.Period
+	MissingKey   string // refuse or generate; empty for what the source's record says
 
 	mapping string // the applied column mapping, which is part of the content's identity
 }
@@ -119,7 +120,7 @@ func ParseOptions(get func(name string) string) (Options, error) {
 		MissingKey:   get(profile.MissingKey),
 	}
 	var err error
-	if o.Columns, err = profile.ParseColumnMap(get("columns")); err != nil {
+	if o.Reading, err = profile.ParseReading(get("columns")); err != nil {
 		return o, err
 	}
 
@@ -214,7 +215,7 @@ func (o *Options) applyMapping(m *profile.Mapping) error {
 // fillFrom copies the options that o leaves undeclared from defaults.
 func (o *Options) fillFrom(defaults *Options) {
 	o.FillFrom(&defaults.Options)
-	o.Columns = o.Columns.Over(defaults.Columns)
+	o.Reading = o.Over(defaults.Reading)
 	o.Member, o.Sheet = cmp.Or(o.Member, defaults.Member), cmp.Or(o.Sheet, defaults.Sheet)
 	o.SourceColumn = cmp.Or(o.SourceColumn, defaults.SourceColumn)
 	o.PeriodColumn = cmp.Or(o.PeriodColumn, defaults.PeriodColumn)
@@ -231,7 +232,7 @@ func (o *Options) fillFrom(defaults *Options) {
 // columnParams returns the parameters that assign columns, or nil. Corrections inherit them through the receipt.
 func (o *Options) columnParams() map[string]string {
 	params := map[string]string{
-		"columns":       o.Columns.String(),
+		"columns":       o.Reading.String(),
 		"source_column": o.SourceColumn,
 		"period_column": o.PeriodColumn,
 	}
@@ -240,3 +241,6 @@ func (o *Options) columnParams() map[string]string {
 	}
 	return params
 }
+
+// suppliedColumns returns the columns that the load fills by itself.
+func (o *Options) suppliedColumns() []string { return []string{o.SourceColumn, o.PeriodColumn} }

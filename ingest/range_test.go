@@ -3,7 +3,6 @@ package ingest_test
 import (
 	"fmt"
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/ingest/reject"
@@ -104,20 +103,18 @@ func TestColumnWithTwoDotsKeepsItsMeaning(t *testing.T) {
 	wantMention(t, r.table("u"), "a..b VARCHAR, Glucose..mg.dL. VARCHAR")
 }
 
+func TestRangeCountsAsFilledInANewHeader(t *testing.T) {
+	r := newRangeTable(t, "unit VARCHAR")
+	r.mustSend("t", "p,Range,Einheit\na,1-2,g\n", rangeSlot+rangeColumn)
+	r.wantRows("t", "a,1.0,2.0,g")
+}
+
 func TestRangeIsRemembered(t *testing.T) {
 	r := newRangeTable(t)
 	r.mustSend("t", "p,Range\na,1-2\n", rangeSlot+rangeColumn+"&remember=1")
 	r.mustSend("t", "p,Range\nb,3-4\n", "source=A&period=2025-02")
 	r.mustSend("t", "p,Range\nc,5-6\n", "source=A&period=2025-03")
 	r.wantRows("t", "a,1.0,2.0|b,3.0,4.0|c,5.0,6.0")
-}
-
-func TestRangeCountsAsFilledInAProposal(t *testing.T) {
-	_, err := newRangeTable(t, "unit VARCHAR").send("t", "p,Range,Einheit\na,1-2,g\n", rangeSlot+rangeColumn)
-	wantMention(t, err, `"Einheit" -> "unit"`)
-	if strings.Contains(err.Error(), "with that mapping") {
-		t.Error(err)
-	}
 }
 
 func TestRangeIsSplitByPeriodAndHealed(t *testing.T) {

@@ -50,7 +50,7 @@ func (c *conversion) receipt() *Receipt {
 		r.Amends, r.Corrects = &req.Amends, c.corrected
 	}
 
-	r.Mapping, r.Remembered = req.Options.columnParams(), c.ld.recalled
+	r.Mapping, r.Remembered = req.Options.columnParams(), c.ld.header.recalled
 	if c.target.Version == 0 {
 		r.Fixed = req.fixedChoices(c.target.Table, c.totals)
 		r.Readers = c.ld.sender.describeReaders(c.target.Table)
@@ -114,7 +114,9 @@ func (c *conversion) addWarnings(r *Receipt) {
 			c.target.Classify(finding.MisplacedMonth, warning)
 		}
 	}
-	c.warnOfMissingPeriod(r)
+	if note := c.ld.header.note; note != "" {
+		r.Notes = append(r.Notes, note)
+	}
 	c.adviseWiderTypes(r)
 	if r.Excluded > 0 {
 		r.Warn("%s", receipt.DescribeExcluded(r.Excluded, "record"))

@@ -15,15 +15,6 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func (ld *load) noteOfBetterTable(file *dialect.File) string {
-	other := ld.betterTable(file)
-	if other == nil {
-		return ""
-	}
-	return fmt.Sprintf("\nnote: the file fits table %q as it is; check that %q is the table you meant",
-		other.Name, ld.req.Table)
-}
-
 // betterTable returns the table with the fewest columns that the sender may load and that has one for every field.
 func (ld *load) betterTable(file *dialect.File) (best *schema.Table) {
 	snap := ld.snapshot()
@@ -34,7 +25,7 @@ func (ld *load) betterTable(file *dialect.File) (best *schema.Table) {
 		}
 
 		mapping, badMapping := profile.MappingFor(snap, t, ld.req.Source)
-		confirmed, badColumns := profile.RememberedColumns(snap, t, ld.req.Source, file.Headings)
+		confirmed, badColumns := profile.RememberedReading(snap, t, ld.req.Source, file.Headings)
 		if badMapping != nil || badColumns != nil { // that table would refuse the file
 			continue
 		}
@@ -42,7 +33,7 @@ func (ld *load) betterTable(file *dialect.File) (best *schema.Table) {
 		if mapping != nil {
 			known = mapping.Columns
 		}
-		known = confirmed.Over(known)
+		known = confirmed.Columns.Over(known)
 		unknown := func(name string) bool {
 			_, mapped := known[name]
 			return !mapped && t.Column(strings.TrimSpace(name)) < 0
@@ -99,5 +90,5 @@ func (c *conversion) tooManyRejects() error {
 	} else {
 		text += "\nall problems, by column:" + c.diagnosis.Problems.String()
 	}
-	return c.withCommand(errs.New(errs.Limit, code, "%s", text), nil)
+	return c.withCommand(errs.New(errs.Limit, code, "%s", text))
 }

@@ -33,20 +33,6 @@ func TestProposedCommand(t *testing.T) {
 		file, query, code, rows string
 		mentions                []string
 	}{
-		"other headers": {
-			file: "Messwert (mg/dl);Pat-Nr.;Entnahmedatum;Notiz\n1,5;P1;2024-03-01;x\n2,5;P2;2024-03-02;y\n",
-			code: "no-column", rows: "P1,2024-03-01,1.50|P2,2024-03-02,2.50",
-			mentions: []string{`"Pat-Nr." -> "patient_id"`, `"Notiz" is left out`},
-		},
-		"meaningless headers": {
-			file: "a:1,b,c\n2024-03-01,P1,1.5\n2024-03-02,P2,2.5\n",
-			code: "no-column", rows: "P1,2024-03-01,1.50|P2,2024-03-02,2.50", mentions: []string{"a guess"},
-		},
-		"headers and cells": {
-			file: "PatientID,taken,result\nP1,01/03/2024,n/a\nP2,02/03/2024,2.5\n",
-			code: "unknown-column", rows: "P1,2024-03-01,NULL|P2,2024-03-02,2.50",
-			mentions: []string{`column "taken"`, `column "value"`, "%m/%d/%Y fits too"},
-		},
 		"a problem behind another": {
 			file: "patient_id,taken,value\nP1,01/03/2024,high\nP2,02/03/2024,2.5\n", query: "on_bad_row=reject_file",
 			code: "bad-row", rows: "P2,2024-03-02,2.50", mentions: []string{`column "value"`, "max_rejects=1"},
@@ -64,10 +50,11 @@ func TestProposedCommand(t *testing.T) {
 	}
 }
 
-func TestMappingIsProposedForNewColumns(t *testing.T) {
+func TestAnotherSpellingAddsNoColumn(t *testing.T) {
 	r := newRig(t, 0)
 	r.mustSend("t", "k,creatinine\na,1\n", "source=A")
-	wantMention(t, r.mustSend("t", "k,Kreatinin\nb,2\n", "source=B").Warnings, "columns=Kreatinin:creatinine")
+	wantMention(t, r.mustSend("t", "k,Kreatinin\nb,2\n", "source=B").Notes, "Kreatinin as creatinine")
+	r.wantRows("t", "a,1|b,2")
 }
 
 func TestSmallFileAllowance(t *testing.T) {

@@ -20,11 +20,11 @@ func TestColumnsAreRememberedPerSourceAndHeader(t *testing.T) {
 		}
 	}
 
-	r.mustSend("t", "Nr,Wert,Notiz\na,1,x\n", "source=A&period=2025-01"+columns)
-	r.mustSend("t", "Nr,Wert,Notiz\nb,2,x\n", "source=A&period=2025-02&remember=1&dry_run=1"+columns)
-	refused("Nr,Wert,Notiz\nb,2,x\n", "source=A&period=2025-02")
+	r.mustSend("t", "Nr,Wert,Notiz\na,1,x\n", "source=A&period=2025-01&dry_run=1"+columns)
+	refused("Nr,Wert,Notiz\na,1,x\n", "source=A&period=2025-01")
 
-	r.mustSend("t", "Nr,Wert,Notiz\nb,2,x\n", "source=A&period=2025-02&remember=1"+columns)
+	r.mustSend("t", "Nr,Wert,Notiz\na,1,x\n", "source=A&period=2025-01"+columns)
+	r.mustSend("t", "Nr,Wert,Notiz\nb,2,x\n", "source=A&period=2025-02")
 	next := r.mustSend("t", "wert,Notiz,NR\n3,x,c\nbad,x,d\n",
 		"source=A&period=2025-03&max_rejects=1&filename=in/march.csv")
 	if !next.Remembered || next.FileName != "march.csv" {
@@ -40,7 +40,7 @@ func TestColumnsAreRememberedPerSourceAndHeader(t *testing.T) {
 	r.wantRows("t", "a,NULL,1|b,NULL,2|c,NULL,3|d,NULL,4|e,NULL,5|f,NULL,6")
 
 	refused("Nr,Wert,Notiz\ng,7,x\n", "source=B&period=2025-06")
-	refused("Nr,Wert\ng,7\n", "source=A&period=2025-06")
+	r.mustSend("t", "Nr,Wert\ng,7\n", "source=A&period=2025-06&dry_run=1") // most of its headings are known
 
 	// Leaving out Notiz was no decision against a column that did not exist yet.
 	table, _ := r.log.Snapshot().Table("t")
@@ -56,7 +56,7 @@ func TestColumnsAreRememberedPerSourceAndHeader(t *testing.T) {
 func TestRefusalNamesTheTableThatFits(t *testing.T) {
 	r := labRig(t)
 	r.create("codes", []string{"code VARCHAR", "name VARCHAR"}, nil, nil)
-	r.create("flags", []string{"raised BOOLEAN"}, nil, nil) // for which no mapping can be proposed
+	r.create("flags", []string{"raised BOOLEAN"}, nil, nil)
 	for _, table := range []string{"codes", "flags"} {
 		_, err := r.send(table, quarter, "source=A&header=1")
 		if err == nil || !strings.Contains(err.Error(), `the file fits table "t"`) {

@@ -47,7 +47,7 @@ func (c *conversion) liveInPeriod(snap *catalog.Snapshot) (live []*catalog.Deliv
 // heldInPeriod lists the deliveries that await approval in the load's slot, and that a replacement would decline.
 func (c *conversion) heldInPeriod(snap *catalog.Snapshot) (held []*catalog.Delivery) {
 	for w := range snap.Waiting(c.target.Table.ID) {
-		if w.Slot.Named && w.Slot == c.ld.req.slot() && !w.Undecided {
+		if w.Slot.Named && w.Slot == c.ld.req.slot() && !w.Undecided && !w.Question {
 			h, _ := snap.Held(w.ID)
 			held = append(held, &h.Delivery)
 		}

@@ -52,7 +52,7 @@ type Request struct {
 	FromInbox bool // whoever has put the file there is not the principal
 	HasRival  bool // another object of that inbox has the same slot, so only Mode may replace it
 	Spool     bool // keep the whole file until it is examined, even for a declared table
-	Remember  bool // apply Options.Columns to the source's later files with the same header
+	Remember  bool // remember Options.Reading even if it gives a column's own name another meaning
 
 	// Intent, if set, is called with the delivery ID before the commit is proposed. A caller that persists the ID can
 	// pass it to Loader.FindCommitted after a crash instead of loading again. An error fails the load.
@@ -66,6 +66,7 @@ type Request struct {
 	consume  func(*batch.Batch) error // receives the rows of a rehearsal; see Loader.Convert
 	onReject func(*reject.Record)     // sees every reject of a rehearsal
 	part     *part                    // set by Loader.LoadSplit, which has read Body
+	answer   *answering               // set by Loader.Answer, whose Body is the kept lines
 	within   *enclosingTx             // nil if the load commits to the catalog itself
 
 	appendsAnyway bool // Mode is that of a rolling export, not the sender's

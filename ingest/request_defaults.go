@@ -46,21 +46,13 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		if err := req.Options.applyMapping(mapping); err != nil {
 			return err
 		}
-		ld.input.Rename = mapping.Columns
-		if ld.wide.tests, err = mapping.Tests.Resolve(snap, t); err != nil {
-			return err
-		}
+		ld.header.mapped = profile.Reading{Columns: mapping.Columns, Tests: mapping.Tests}
 	}
-
-	if columns := req.Options.Columns.Over(ld.input.Rename); len(columns) > 0 {
-		ld.input.Rename, req.Options.mapping = columns, columns.JSON()
-	}
-	if ld.wide.tests != nil {
-		req.Options.mapping += (&profile.Mapping{Tests: mapping.Tests}).Encode()
+	if err := ld.applyReading(snap, t, ld.reading()); err != nil {
+		return err
 	}
 	ld.resolveSlot(snap, t)
 
-	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options
 	// Rounding and flags go with the table's types, so they also hold for a source that has a mapping of its own.
 	general, err := profile.MappingFor(snap, t, "")

@@ -58,6 +58,9 @@ func (l *Loader) loadRolling(ctx context.Context, req *Request, opts *SplitOptio
 	if len(months) == 0 {
 		return nil, nil, errs.New(errs.Conflict, "period-retired", "table %q keeps no month of the file", req.Table)
 	}
+	if months[0].Question != nil {
+		return months[0], split, nil
+	}
 	r := receipt.SumOfMonths(months)
 	if retired > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("left out %s of months that the table no longer keeps",

@@ -108,7 +108,10 @@ func sniffParquet(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sni
 	if _, err := io.Copy(spool, input); err != nil {
 		return nil, err
 	}
+	return sniffStoredParquet(ctx, spool, cfg)
+}
 
+func sniffStoredParquet(ctx context.Context, spool *tempfile.File, cfg dialect.Config) (*Sniffed, error) {
 	file, err := dialect.OpenParquet(ctx, spool.Reader(), cfg)
 	if err != nil {
 		return nil, err

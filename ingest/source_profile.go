@@ -3,7 +3,6 @@ package ingest
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest/dialect"
@@ -96,65 +95,54 @@ func (ld *load) priors() map[string]infer.Prior {
 	return ld.memory.Priors()
 }
 
-// rememberedFor returns the columns that the source has confirmed for the file's header, unless the request maps
-// some of its fields itself.
-func (ld *load) rememberedFor(snap *catalog.Snapshot, file *dialect.File) profile.ColumnMap {
+// rememberedFor returns the reading that is remembered for the file's header, unless the request explains some of its
+// fields itself.
+func (ld *load) rememberedFor(snap *catalog.Snapshot, file *dialect.File) profile.Reading {
 	table, exists := snap.Table(ld.req.Table)
-	if !exists || len(ld.req.Options.Columns.Within(file.Headings)) > 0 || ld.amended != nil ||
-		ld.recalled {
-		return nil
+	if !exists || !ld.req.Options.Within(file.Headings).IsEmpty() || ld.amended != nil || ld.req.answer != nil {
+		return profile.Reading{}
 	}
-	return ld.memory.ConfirmedColumns(table, file.Headings)
+	return ld.memory.ConfirmedReading(table, file.Headings)
 }
 
-// recall makes the remembered columns those of the request. If it reports true, the file must be opened again.
-func (ld *load) recall(snap *catalog.Snapshot, file *dialect.File) bool {
-	columns := ld.rememberedFor(snap, file)
-	merged := columns.Over(ld.input.Rename)
-	if len(columns) == 0 || merged.Validate() != nil {
-		return false
-	}
-
-	o := &ld.req.Options
-	o.Columns = columns
-	o.mapping = merged.JSON()
-	ld.input.Rename = merged
-	ld.options = o.Digest()
-	ld.recalled = true
-	return true
-}
-
-// canRemember reports whether remember=1 would store these columns for the file's header.
-func (ld *load) canRemember(file *dialect.File, columns profile.ColumnMap) bool {
-	return ld.amended == nil && profile.ObstacleToRemembering(ld.req.Source, file.Headings, columns) == ""
-}
-
-// remember stores the columns of a successful load. The load stands whatever happens here.
+// remember stores the reading of a successful load. The load stands whatever happens here.
 func (ld *load) remember(ctx context.Context, r *Receipt) {
 	req, snap := ld.req, ld.snapshot()
 	table, exists := snap.Table(req.Table)
-	// The answer to a question about repeated headings is kept like any other.
-	isAnswer := req.Source != "" && slices.ContainsFunc(dialect.NumberedHeadings(ld.headings), func(name string) bool {
-		return req.Options.Columns[name] != nil
-	})
-	if !req.Remember && !isAnswer || req.Rehearse || !exists || ld.recalled || ld.amended != nil {
-		return
-	}
-	columns := req.Options.Columns
+	reading := req.Options.Reading
 	if len(ld.headings) > 0 {
-		columns = columns.Within(ld.headings)
+		reading = reading.Within(ld.headings)
 	}
-	if len(columns) == 0 {
+	if req.Rehearse || !exists || ld.header.recalled || ld.amended != nil || reading.IsEmpty() || r.Question != nil {
 		return
+	}
+	if !req.isCut() && req.within == nil {
+		ld.loader.closeKept(ctx, table, r, ld.sha)
 	}
 
+	isLasting := ld.header.isNew || !isNamedLikeColumn(table, reading.Columns)
+	canLast := profile.ObstacleToRemembering(req.Source, ld.headings, reading.Columns) == ""
+	if !req.Remember && (!isLasting || !canLast) {
+		return
+	}
 	confirmed := profile.Remembered{
-		Header: ld.headings, Columns: columns, By: ld.sender.Principal().Name,
+		Header: ld.headings, Reading: reading, By: ld.sender.Principal().Name,
 		At: time.Now().UTC().Truncate(time.Second),
 	}
 	if obstacle := ld.records().Remember(ctx, table, req.Source, confirmed); obstacle != "" {
 		r.Warn("the columns were not remembered, because %s", obstacle)
 	}
+}
+
+// isNamedLikeColumn reports whether a reading gives another meaning to a heading that needs none. That mends one
+// faulty file, so it must not apply to the next one unasked.
+func isNamedLikeColumn(t *schema.Table, columns profile.ColumnMap) bool {
+	for heading, to := range columns {
+		if t.Column(heading) >= 0 && (to == nil || !dialect.SameName(heading, *to)) {
+			return true
+		}
+	}
+	return false
 }
 
 // keepHabits copies the record of a committed load to the catalog.

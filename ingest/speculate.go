@@ -41,7 +41,7 @@ func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collec
 	}
 	snap := ld.snapshot()
 	head, err := infer.Examine(ctx, ld.sampleForGuess(snap, file))
-	if err != nil || head.Counts.Records == 0 || ld.rememberedFor(snap, file) != nil {
+	if err != nil || head.Counts.Records == 0 || ld.needsReading(snap, file) {
 		return false
 	}
 

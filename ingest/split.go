@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -117,7 +118,7 @@ func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, ro
 		return nil, err
 	}
 
-	if rolling {
+	if rolling && !slices.ContainsFunc(s.parts, (*part).hasQuestion) {
 		return s.loadMonths(ctx, listing.NotRead)
 	}
 	out := &Split{NotRead: listing.NotRead}
@@ -219,7 +220,9 @@ func (s *splitting) plan(ctx context.Context, items []unpack.Item) error {
 			return cmp.Or(err, ctx.Err())
 		} else if err != nil {
 			sv.err = write.Classify(ctx, err)
-			s.auditRefusal(ctx, sv.err)
+			if sv.unclear, _ = errors.AsType[*unclearHeader](err); sv.unclear == nil {
+				s.auditRefusal(ctx, sv.err)
+			}
 		}
 		s.parts = append(s.parts, s.divide(sv, len(items) == 1)...)
 	}
@@ -292,7 +295,12 @@ func (s *splitting) checkNames() error {
 func (s *splitting) load(ctx context.Context, p *part) PartOutcome {
 	var r *Receipt
 	err := p.err
-	if err == nil && !p.LeftOut {
+	if p.hasQuestion() {
+		r, err = s.keep(ctx, p)
+	} else if s.rolling && slices.ContainsFunc(s.parts, (*part).hasQuestion) {
+		err = errs.New(errs.Meaning, "unknown-column", "another file of the export has a question about its headings").
+			WithHint("answer it, and send the export again")
+	} else if err == nil && !p.LeftOut {
 		req := *p.survey.ld.req // with the defaults of the source's mapping
 		req.Period, req.Mode, req.Rehearse, req.part = p.Period, s.req.Mode, s.req.Rehearse, p
 		p.mayReplace = func(period string) bool {

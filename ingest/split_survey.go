@@ -32,6 +32,8 @@ type survey struct {
 	name string
 	err  error
 
+	unclear *unclearHeader // if that is err
+
 	ld       *load // owns the spool
 	evidence *infer.Evidence
 

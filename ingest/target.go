@@ -30,11 +30,11 @@ func (ld *load) headTarget(ctx context.Context, snap *catalog.Snapshot, file *di
 func (ld *load) inferredTarget(
 	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
 ) (t *infer.Target, err error) {
-	file.Supplied = []string{ld.req.Options.SourceColumn, ld.req.Options.PeriodColumn}
+	file.Supplied = ld.req.Options.suppliedColumns()
 	table, exists := snap.Table(ld.req.Table)
 	switch {
 	case exists:
-		t, err = ld.matchTable(ctx, snap, ld.sender.confine(table, ld.req, file), file, evidence)
+		t, err = ld.evolve(ctx, snap, ld.sender.confine(table, ld.req, file), file, evidence)
 	case ld.req.Template != "":
 		t, err = ld.templateTarget(ctx, snap, file, evidence)
 	default:
@@ -87,10 +87,15 @@ func (ld *load) reexamine(ctx context.Context, first *infer.Evidence) (*infer.Ev
 func (ld *load) evolve(
 	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
 ) (*infer.Target, error) {
+	ld.evidence = evidence
+	if err := ld.refuseStrayCorrections(snap, table, file); err != nil {
+		return nil, err
+	}
 	if ld.history == nil || ld.history.snap != snap {
 		ld.history = ld.newHistory(ctx, snap, table)
 	}
-	return infer.Evolve(snap, table, ld.history, file, evidence, ld.req.Options.TextTypes)
+	t, err := infer.Evolve(snap, table, ld.history, file, evidence, ld.req.Options.TextTypes)
+	return t, ld.explainMismatch(table, file, err)
 }
 
 // newTableID returns the ID of the table that this load creates. It stays the same unless another table takes it.

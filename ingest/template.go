@@ -102,7 +102,7 @@ func (ld *load) templateTarget(
 	// An empty inferred table would take its types from the file.
 	declared := *def
 	declared.Inferred, declared.Policy = false, def.EffectivePolicy()
-	t, err := ld.matchTable(ctx, snap, &declared, file, evidence)
+	t, err := ld.evolve(ctx, snap, &declared, file, evidence)
 	if err != nil {
 		return nil, err
 	}

@@ -89,10 +89,8 @@ func TestWideLineIsRejectedAndCorrectedWhole(t *testing.T) {
 
 func TestWideMistakesAreRefused(t *testing.T) {
 	for file, want := range map[string]string{
-		"p,Sodium,Urea\na,140,5\n":                             "Urea",
-		"p,Na,Note,Urea\na,140.5,x,5.5\n":                      "--tests",
-		"p,CRP,CRP\na,1,2\n":                                   "several columns",
-		"p,Na,Urea\na,140,5\n":                                 "--tests",
+		"p,CRP,CRP\na,1,2\n":   "several columns",
+		"p,Na,Urea\na,140,5\n": "headings are unclear",
 		"p;Sodium;CRP\n" + numberedLines(100, 30, "a;#,5;1.#"): "would be 1234",
 	} {
 		_, err := newLongTable(t).send("t", file, wideSlot)
@@ -113,11 +111,12 @@ func TestWideYearIsSplit(t *testing.T) {
 	}
 }
 
-func TestFileWithoutResultsIsHeld(t *testing.T) {
+func TestWideFileAddsNoColumnsToResults(t *testing.T) {
 	r := newRig(t, 0)
 	r.mustSend("t", "p,test,value\na,K,4.1\n", "source=A&period=2025-01")
 	r.putDocument(catalog.Document{Kind: catalog.MeasureKind, Body: `{"test":[2],"value":[3]}`})
-	wantMention(t, r.mustSend("t", "p,K,Hb\nb,4.4,13\n", wideSlot).HeldFor, "--tests")
+	_, err := r.send("t", "p,K,Hb\nb,4.4,13\n", wideSlot)
+	wantMention(t, err, "each column of results is taken for one")
 }
 
 func TestEveryValueOfRealWideFileIsFound(t *testing.T) {

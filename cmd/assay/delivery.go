@@ -28,6 +28,7 @@ func (dc deliveryCmd) command() *cobra.Command {
 	return cli.Group("delivery", "List, show and revert deliveries, and read or correct their rejects",
 		dc.listCommand(),
 		dc.showCommand(),
+		dc.answerCommand(),
 		dc.revertCommand(),
 		dc.decideCommand("approve", "Approve held deliveries, in the order given", "live"),
 		dc.decideCommand("decline", "Decline held deliveries, so that their rows never count", "declined"),
@@ -52,6 +53,9 @@ func (dc deliveryCmd) listCommand() *cobra.Command {
 
 		header := []string{"delivery", "table", "source", "period", "state", "accepted", "rejected", "loaded"}
 		return cli.PrintList(dc.term, format, all, header, func(d api.Delivery) []any {
+			if d.HasQuestion && d.State == "held" {
+				d.State = "held with a question"
+			}
 			return []any{
 				d.ID, d.Table, d.Source, d.Period, d.State, d.Accepted, d.Rejected, d.LoadedAt.Format(time.DateTime),
 			}
@@ -248,7 +252,11 @@ func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
 				}
 				return err
 			}
-			fmt.Fprintf(dc.term.Out, "delivery %s of %s is %s\n", r.DeliveryID, r.Table, done)
+			state := done
+			if r.State == "held" { // the approval has answered a question, and the load has a finding
+				state = "held; see it with: assay delivery show -o text " + r.DeliveryID
+			}
+			fmt.Fprintf(dc.term.Out, "delivery %s of %s is %s\n", r.DeliveryID, r.Table, state)
 		}
 		return nil
 	})

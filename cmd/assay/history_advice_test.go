@@ -11,18 +11,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
-// TestHistoriesOfAdvice sets a table up from a sample, and has hospitals with their own headings follow every proposal
-// to the letter. The table must then equal a model. A planted fault must be held, and a sound month must not.
+// TestHistoriesOfAdvice sets a table up from a sample, and has hospitals with their own headings accept every guess
+// of a question. The table must then equal a model. A planted fault must be held, and a sound month must not.
 func TestHistoriesOfAdvice(t *testing.T) {
 	t.Parallel()
 	p := serve(t, cmp.Or(*historyBinary, binary(t)), t.TempDir())
@@ -67,6 +67,7 @@ type loadOutcome struct {
 	State, Detail, Hint string
 	Warnings            []string
 	Rejected            int
+	Question            *receipt.Question
 }
 
 func (n *sampleNode) loadText(table, parameters, file string) (o loadOutcome) {
@@ -129,21 +130,20 @@ func (h *adviceHistory) run() {
 }
 
 func (e *exporter) slot(month int) string {
-	return fmt.Sprintf("source=%s&period=2025-%02d&remember=1", e.name, month)
+	return fmt.Sprintf("source=%s&period=2025-%02d", e.name, month)
 }
-
-var proposedParameters = regexp.MustCompile(`proposed URL parameters: (\S+)`)
 
 func (h *adviceHistory) deliver(e *exporter, month int, results []resultParts) {
 	file := e.write(results)
 	o := h.loadText(h.table, e.slot(month), file)
 	if month == 1 && e.name != "H0" {
-		hasCommand := strings.Contains(o.Hint, "this command loads the file")
-		h.asked.add(o.ID == "" && !hasCommand)
-		if o.ID == "" {
-			h.t.Log(o.Detail, o.Hint)
-			o = h.loadText(h.table, h.follow(e, o), file)
+		if h.asked.add(o.Question != nil); o.Question != nil {
+			h.t.Log(o.Question.Doubts)
+			o = h.answer(e, o)
 		}
+	}
+	if o.Question != nil {
+		h.t.Fatalf("%s is asked again: %q", e.slot(month), o.Question.Doubts)
 	}
 
 	held := h.approveIfHeld(o)
@@ -160,21 +160,18 @@ func (h *adviceHistory) deliver(e *exporter, month int, results []resultParts) {
 	}
 }
 
-// follow takes the proposal of a refusal unchecked, with its guesses, and answers only what it asks.
-func (h *adviceHistory) follow(e *exporter, refusal loadOutcome) string {
-	proposed := proposedParameters.FindStringSubmatch(refusal.Detail)
-	if proposed == nil {
-		h.t.Fatal("the refusal proposes nothing")
-	}
-	parameters, err := url.ParseQuery(proposed[1])
-	noError(h.t, err)
+// answer takes the guesses of a question unchecked, and names only the columns that would be left out.
+func (h *adviceHistory) answer(e *exporter, kept loadOutcome) (o loadOutcome) {
+	var pairs []string
 	answers := append(slices.Clone(h.columns[:partClock]), h.columns[partTime], h.columns[partValue], "")
-	for part, heading := range e.headings {
-		if strings.Contains(refusal.Detail, strconv.Quote(heading)+" -> ?") {
-			parameters.Set("columns", strings.TrimPrefix(parameters.Get("columns")+"|"+heading+":"+answers[part], "|"))
+	for _, heading := range kept.Question.Headings {
+		if part := slices.Index(e.headings, heading.Heading); part >= 0 && heading.Column == "" {
+			pairs = append(pairs, heading.Heading+":"+answers[part])
 		}
 	}
-	return parameters.Encode()
+	got := h.ask("", "POST /v1/deliveries/"+kept.ID+"/answer?columns="+url.QueryEscape(strings.Join(pairs, "|")))
+	noError(h.t, json.Unmarshal([]byte(got.Body), &o))
+	return o
 }
 
 func (h *adviceHistory) plantFault(e *exporter, month int, results []resultParts) {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -203,7 +204,7 @@ func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
 	if err := json.Unmarshal(r.Raw, &receipt); err != nil {
 		return fmt.Errorf("decode the receipt: %w", err)
 	}
-	if l.flags.output == "text" {
+	if l.flags.output == "text" || receipt.Question != nil && l.flags.output != "json" {
 		_, err := fmt.Fprintf(l.term.Out, "%s: %s", name, report.Receipt(&receipt))
 		return err
 	}
@@ -218,7 +219,12 @@ func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
 	}
 
 	if receipt.Remembered {
-		fmt.Fprintf(l.term.Err, "%s: %s\n", name, report.Remembered(&receipt))
+		fmt.Fprintf(l.term.Err, "%s: %s\n", name, report.Remembered)
+	}
+	for _, note := range receipt.Notes {
+		if strings.HasPrefix(note, ingest.NewHeadingsNote) {
+			fmt.Fprintf(l.term.Err, "%s: %s\n", name, note)
+		}
 	}
 	for _, line := range report.Results(&receipt) {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, line)

@@ -53,7 +53,7 @@ var commandPages = map[string]string{
 	"table published": "engines#choose-the-tables",
 	"table unpublish": "engines#choose-the-tables",
 	"table lifecycle": "mirror#keep-only-the-newest-periods-on-disk",
-	"table mapping":   "loading#map-headings-to-columns",
+	"table mapping":   "loading#store-a-mapping",
 	"table undo":      "statements#drop-and-undo",
 
 	"source":   "quality#keep-the-list-of-hospitals",

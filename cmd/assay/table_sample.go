@@ -34,14 +34,18 @@ func roleFlags(b *blueprint.Blueprint) []roleFlag {
 	}, measureFlags(&b.Measure)...)
 }
 
+func addRoleFlags(fl *pflag.FlagSet) {
+	for _, role := range roleFlags(&blueprint.Blueprint{}) {
+		fl.String(role.name, "", role.usage)
+	}
+	fl.String("tests", "", "in a file with a column for each test, further such columns, with | between them")
+}
+
 func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	fl := pflag.NewFlagSet("sample", pflag.ContinueOnError)
 	f := &sampleFlags{set: fl}
 	fl.StringVar(&f.from, "from", "", "sample file from which to propose the table")
-	for _, role := range roleFlags(&blueprint.Blueprint{}) {
-		fl.String(role.name, "", role.usage)
-	}
-	fl.String("tests", "", "in a sample with a column for each test, further such columns, with | between them")
+	addRoleFlags(fl)
 	fl.StringSliceVar(&f.key, "key", nil, "columns that tell one result of a hospital from its others")
 	fl.StringSliceVar(&f.omit, "omit", nil, "columns of the sample to leave out")
 	fl.StringSliceVar(&f.keep, "keep", nil, "columns to keep as they are, even if they could identify a patient")

@@ -18,6 +18,11 @@ import (
 func Summary(r *ingest.Receipt) string {
 	what, leftOut := "loaded", LeftOut(r.Rejected, r.Excluded)
 	switch {
+	case r.Question != nil && r.Rehearsal:
+		return "would ask about the headings before it loads the file into " + r.Table
+	case r.Question != nil && r.State == receipt.StateHeld:
+		return fmt.Sprintf("kept with a question about its headings, and not yet in %s, delivery %s", r.Table,
+			r.DeliveryID)
 	case r.Rehearsal && r.State == receipt.StateHeld:
 		what = "would hold for approval"
 	case r.State == receipt.StateHeld:
@@ -49,10 +54,8 @@ func LeftOut(rejected, excluded int64) string {
 	return fmt.Sprintf("%d rejected, %d excluded (erased people)", rejected, excluded)
 }
 
-// Remembered says with which remembered columns a file was read.
-func Remembered(r *ingest.Receipt) string {
-	return "read with the columns remembered for this header: " + r.Mapping["columns"]
-}
+// Remembered says that a file was read under a remembered reading.
+const Remembered = "read with the columns remembered for this header"
 
 // Results says what a load into a table with a key has done, and how far it has looked.
 func Results(r *ingest.Receipt) []string {
@@ -89,6 +92,9 @@ func isCurrent(r *ingest.Receipt) bool { return r.State == "" || r.State == "liv
 
 // Receipt describes what was understood, what was rejected and what to do.
 func Receipt(r *ingest.Receipt) string {
+	if r.Question != nil {
+		return Summary(r) + "\n" + Question(r)
+	}
 	return Summary(r) + "\n" +
 		section("Understood", understood(r)) +
 		section("Results", Results(r)) +
@@ -147,7 +153,7 @@ func understood(r *ingest.Receipt) []string {
 			plural.Count(c.Records, "record"), c.Column))
 	}
 	if r.Remembered {
-		lines = append(lines, Remembered(r))
+		lines = append(lines, Remembered)
 	}
 	if o := r.Outside; o != nil && o.Rows > 0 {
 		lines = append(lines, fmt.Sprintf("%s (%.1f %%) dated outside the period, by column %s",

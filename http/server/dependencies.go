@@ -57,6 +57,7 @@ type Loader interface {
 	LoadSplit(ctx context.Context, req *ingest.Request, opts *ingest.SplitOptions) (*ingest.Split, error)
 	Revert(ctx context.Context, delivery schema.ID, choices txn.Choices) (*ingest.Receipt, error)
 	Approve(ctx context.Context, delivery schema.ID, by string, choices txn.Choices) (*ingest.Receipt, error)
+	Answer(ctx context.Context, delivery schema.ID, a ingest.Answer) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	DeclareEmpty(ctx context.Context, table string, e ingest.EmptyPeriod) (*ingest.Receipt, error)
 	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]profile.Doubtful, error)

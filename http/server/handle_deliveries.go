@@ -29,6 +29,7 @@ type deliveryHandlers struct {
 
 func (h deliveryHandlers) routes() []route {
 	return []route{
+		h.answerRoute(),
 		{
 			method: "GET", path: "/v1/tables/{t}/deliveries", handle: h.list,
 			id: "listDeliveries", tag: "tables",
@@ -133,11 +134,11 @@ func listDeliveries(
 	}
 	return func(yield func(api.Delivery) bool) {
 		for _, h := range slices.Backward(snap.HeldOf(t.ID)) {
-			if !isWanted(&h.Delivery) {
+			if _, isAnswered := h.LoadedAs(); isAnswered || !isWanted(&h.Delivery) {
 				continue
 			}
 			v := describeDelivery(t.Name, snap, &h.Delivery)
-			v.State, v.Open = receipt.StateHeld, h.Delivery.Rejected
+			v.State, v.Open, v.HasQuestion = receipt.StateHeld, h.Delivery.Rejected, h.Delivery.HasQuestion()
 			if h.Rejected {
 				v.State = receipt.StateRejected
 			}

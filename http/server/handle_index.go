@@ -15,6 +15,7 @@ Upload a CSV
   PUT  /v1/tables/TABLE/sample                          curl -T FILE; makes the table from a sample file
   PUT  /v1/tables/TABLE/load?source=CODE&period=MONTH   curl -T FILE; loads one hospital's month
   GET  /v1/tables/TABLE/deliveries                      lists the files that were sent
+  POST /v1/deliveries/ID/answer                         loads a file that was kept with a question about its headings
   POST /v1/deliveries/ID/approve                        lets a file count that was held as doubtful; /reject declines it
 
 Ask in SQL

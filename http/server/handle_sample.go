@@ -114,23 +114,28 @@ func (h sampleHandlers) create(w http.ResponseWriter, r *http.Request) error {
 	return report.Write(w, status, text+report.Created(name, b, settings.TimeZone, dryRun))
 }
 
-// parseChoices reads what the caller has decided. An empty role says that no column has it.
-func parseChoices(q *urlParams) blueprint.Choices {
-	list := func(name string) []string {
-		return strings.FieldsFunc(q.text(name), func(r rune) bool { return r == ',' })
-	}
-	c := blueprint.Choices{
-		Roles: map[string]string{}, Layout: q.text("layout"), Keep: list("keep"), Omit: list("omit"),
-		Unprotected:   q.flag("unprotected"),
-		SharedNumbers: q.flag("shared_patient_numbers"),
-	}
+func listParam(q *urlParams, name string) []string {
+	return strings.FieldsFunc(q.text(name), func(r rune) bool { return r == ',' })
+}
+
+// parseRoleChoices reads what the caller has decided about a header. An empty role says that no column has it.
+func parseRoleChoices(q *urlParams) blueprint.Choices {
+	c := blueprint.Choices{Roles: map[string]string{}, Layout: q.text("layout"), Omit: listParam(q, "omit")}
 	for _, role := range blueprint.RoleNames() {
 		if q.values.Has(roleParam(role)) {
 			c.Roles[role] = q.text(roleParam(role))
 		}
 	}
+	return c
+}
+
+// parseChoices reads what the caller has decided about a sample.
+func parseChoices(q *urlParams) blueprint.Choices {
+	c := parseRoleChoices(q)
+	c.Keep = listParam(q, "keep")
+	c.Unprotected, c.SharedNumbers = q.flag("unprotected"), q.flag("shared_patient_numbers")
 	if q.values.Has("key") {
-		c.Key = new(list("key"))
+		c.Key = new(listParam(q, "key"))
 	}
 	if q.values.Has("withdrawn_when") {
 		c.WithdrawnWhen = new(q.text("withdrawn_when"))

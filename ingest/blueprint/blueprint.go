@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
@@ -28,7 +29,7 @@ type Blueprint struct {
 	Measure measure.Columns `json:"measure,omitzero"`
 	Monthly string          `json:"partition_by_month,omitempty"`
 
-	Specimen   string `json:"specimen,omitempty"`    // it belongs to the identity of the tests, as in "Creatinine (Urine)"
+	Specimen   string `json:"specimen,omitempty"`    // a part of each test's identity, as in "Creatinine (Urine)"
 	NamesBlood bool   `json:"names_blood,omitempty"` // so do serum, plasma and blood
 
 	Withdrawn *Withdrawn `json:"withdrawn,omitempty"` // applies only with a key
@@ -45,6 +46,8 @@ type Blueprint struct {
 	RejectOddCells bool `json:"reject_odd_cells,omitempty"`       // only columns with OddCells accept them
 
 	SetsPlatform bool `json:"-"` // its author may change the platform's settings
+
+	judged *meaning.Assignment // of a proposal's columns
 }
 
 // Column is one of the sample file.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/raft/erasure"
 )
@@ -81,7 +82,10 @@ func TestStatusWithdraws(t *testing.T) {
 	p.wantRows("results", "2025-01", 54)
 
 	p = setUp(t, month(1, ";(status|final)", ""))
-	p.send(month(1, "^(00128.*)final", "${1}cancelled"), january, "seems to cancel 2 rows") // although it is left out
+	kept := p.asks(month(1, "^(00128.*)final", "${1}cancelled"), january, "left out: status")
+	if r := p.answer(kept, ingest.Answer{}); !strings.Contains(r.HeldFor, "seems to cancel 2 rows") {
+		t.Errorf("the file is held for %q", r.HeldFor)
+	}
 }
 
 func TestApprovedFindingsAreNotHeldAgain(t *testing.T) {
@@ -134,10 +138,4 @@ func TestRollingExports(t *testing.T) {
 		ingesttest.Must(p.Log.Propose(t.Context(), req.Submit(snap, &erasure.Job{})))
 		p.send(export(2, `\d+;2025-02`, "500030000777;2025-02"), february, "")
 	})
-}
-
-func TestMistakesWithNames(t *testing.T) {
-	p := setUp(t, month(1))
-	p.send(month(1), january, "")
-	p.send(month(2), "", "its dates lie in 2025-02")
 }

@@ -2,5 +2,6 @@
 // the parts of a result.
 //
 // The console and the command line both show the [Blueprint] that [Propose] returns, let a steward change it, and send
-// it to the server, which creates the table with its settings. The package has no state and no goroutines.
+// it to the server, which creates the table with its settings. A load asks the same judge about a header that is new to
+// an existing table, with [Fitting.Fit]. The package has no state and no goroutines.
 package blueprint

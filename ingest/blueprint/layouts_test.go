@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest/ingesttest"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // Each layout must load into the table that it has set up, and into another by the command of its refusal.
@@ -49,17 +48,14 @@ func TestMergedCellsAreCorrected(t *testing.T) {
 	p.wantRows("results", "T07:05", 56)
 }
 
-func TestOpenHeadingsGetNoCommand(t *testing.T) {
+func TestOpenHeadingsAreAsked(t *testing.T) {
 	for want, edits := range map[string][]string{
-		`"X" -> ? (perhaps "ref_low" or "ref_high"; values like "135", "3,5")`: {"ref_low;ref_high", "X", ";(145|5,1);f", ";f"},
-		`"ref_min" -> ?`: {"ref_low;ref_high", "ref_max;ref_min"},
-		`"case_no" -> ? (perhaps "patient"; values like "999999999999")`: {"patient", "case_no"},
-		`"reported" -> ?`: {"taken", "reported"},
+		"X":        {"ref_low;ref_high", "X", ";(145|5,1);f", ";f"},
+		"ref_min":  {"ref_low;ref_high", "ref_max;ref_min"},
+		"case_no":  {"patient", "case_no"},
+		"reported": {"taken", "reported"},
 	} {
-		_, err := setUp(t, month(1)).try(month(1, edits...), january)
-		if e := errs.As(err); e == nil || !strings.Contains(e.Detail, want) || strings.Contains(e.Hint, "assay load") {
-			t.Errorf("want %s, got %v", want, err)
-		}
+		setUp(t, month(1)).asks(month(1, edits...), january, want)
 	}
 }
 

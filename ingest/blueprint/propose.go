@@ -37,6 +37,7 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 	}
 	p := proposer{Blueprint: b, file: file, fields: meaning.Fields(headings, file.Rows)}
 	p.roles = meaning.Assign(p.fields, declared)
+	b.judged = p.roles
 
 	b.Patient = p.roles.Named(meaning.Patient)
 	if declared[meaning.Tests] != "" && layout == "" {

@@ -26,15 +26,18 @@ func Roles() map[string]meaning.Role {
 	}
 }
 
-func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) {
-	what := map[meaning.Role]string{
+func roleInWords(role meaning.Role) string {
+	return map[meaning.Role]string{
 		meaning.Patient: "the patient's number", meaning.Time: "the time of sampling", meaning.Test: "the test",
 		meaning.Value: "the result", meaning.Unit: "the result's unit", meaning.Low: "the lower reference limit",
 		meaning.High: "the upper reference limit", meaning.Specimen: "the specimen",
-	}
+	}[role]
+}
+
+func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) {
 	for name, named := range Roles() {
 		if named == role && len(choices) > 0 {
-			text := fmt.Sprintf("Which column has %s? %s", what[role], why)
+			text := fmt.Sprintf("Which column has %s? %s", roleInWords(role), why)
 			p.Questions = append(p.Questions, Question{Role: name, Text: text, Choices: choices})
 		}
 	}

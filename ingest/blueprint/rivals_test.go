@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // withColumns returns a month with more columns, which have the same cells in every row.
@@ -27,10 +25,7 @@ func TestRivalHeadingsAreAsked(t *testing.T) {
 		withColumns(1, "MRN", "700123", `;5000300\d+;`, ";Some Name;"),
 		withColumns(1, "Unit", "ICU", ";unit;", ";Result units;"),
 	} {
-		_, err := p.try(file, january)
-		if e := errs.As(err); e == nil || strings.Contains(e.Hint, "this command loads the file") {
-			t.Errorf("nobody is asked about %.110s: %v", file, err)
-		}
+		p.asks(file, january, "")
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/blueprint"
 	"github.com/assaydb/assay/ingest/ingesttest"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // export returns 96 results of 12 patients. Its columns are written as HEADING=CELL, or as a CELL that is its own heading.
@@ -116,11 +115,8 @@ func TestResultsInSeveralCells(t *testing.T) {
 }
 
 func TestBetterTestOfAFurtherHospitalIsAsked(t *testing.T) {
-	_, err := setUp(t, export("patient taken test value unit")).
-		try(export("patient taken test=panel analyte=test value unit"), january)
-	if e := errs.As(err); e == nil || !strings.Contains(e.Detail, `"analyte" -> ? (perhaps "test"`) {
-		t.Errorf("the only column that tells the tests apart is not asked about: %v", err)
-	}
+	setUp(t, export("patient taken test value unit")).
+		asks(export("patient taken test=panel analyte=test value unit"), january, "suit it better: test")
 }
 
 func TestStatusIsFollowedUnderAnyHeading(t *testing.T) {

@@ -31,8 +31,6 @@ func TestSourceWithoutResultNumbers(t *testing.T) {
 	p := setUp(t, month(1))
 	p.send(month(1), january+"&source=B", "")
 
-	p.wantRefusal(unnumbered(1), january, "cannot amend")
-	p.wantRefusal(unnumbered(1), january, "--set missing_key=generate")
 	p.send(unnumbered(1), january, "cannot amend")
 	p.wantRows("results", generatedKey, 56)
 
@@ -75,7 +73,6 @@ func TestGeneratedKeysDependOnNoCell(t *testing.T) {
 func TestUnnumberedFileWithOtherHeadings(t *testing.T) {
 	p := setUp(t, month(1))
 	file := unnumbered(1, "^patient.*", "PatNr;Abnahme;Analyt;Wert;Einheit;Untergrenze;Obergrenze;Status")
-	p.wantRefusal(file, january, "--set 'columns=")
 	p.send(file, january, "cannot amend")
 	p.wantRows("results", generatedKey, 56)
 }

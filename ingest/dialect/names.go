@@ -61,6 +61,13 @@ func (f *File) rename(names []string) []string {
 			out[i], f.mapped = *to, true
 		}
 	}
+
+	// With patient:|MRN:patient, the field that is left out must not keep the name from the one that is mapped to it.
+	for i, isIgnored := range f.ignored[:min(len(f.ignored), len(out))] {
+		if isIgnored && f.mapsTo(out[i]) {
+			out[i] += " (left out)"
+		}
+	}
 	return out
 }
 

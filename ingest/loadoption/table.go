@@ -66,12 +66,12 @@ var table = []Option{
 	},
 
 	{
-		Name: "columns", Group: Columns, Example: "PatNr:patient_id|Note:", Default: "the source's mapping",
+		Name: "columns", Group: Columns, Example: "PatNr:patient_id|Note:", Default: "read from the file",
 		Meaning: "the column that each heading fills; an empty name leaves it out",
 	},
 	{
 		Name: "remember", Group: Columns, Values: oneOrZero, Aliases: trueOrFalse,
-		Meaning: "apply the given columns to this source's later files with the same headings",
+		Meaning: "remember the given columns even if they change the meaning of a column's own name",
 	},
 	{
 		Name: "template", Group: Columns, Example: "zip:VARCHAR,value:DECIMAL(9,2)",
@@ -87,7 +87,7 @@ var table = []Option{
 	},
 	{
 		Name: "missing_key", Group: Columns, Values: []string{"refuse", "generate"},
-		Default: "as the source's record says, or else refuse",
+		Default: "generate, unless the source's last file had them",
 		Meaning: "whether a file without the table's result numbers is refused, or each row gets a key of its own, " +
 			"which no later file can amend; it is remembered",
 	},

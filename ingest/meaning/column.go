@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/storage/schema"
@@ -253,28 +252,4 @@ func (c *Column) Examples() (examples []string) {
 		}
 	}
 	return examples
-}
-
-// discreetExamples is Examples for an error, which jobs and inboxes store. Unless the values are evidently harmless,
-// it shows only their shape: A9999 for P1068.
-func (c *column) discreetExamples(role Role) []string {
-	examples := c.Examples()
-	isOfResult := slices.Contains([]Role{Test, Value, Unit, Low, High, Sign, Status, Time, Clock}, role)
-	if isOfResult || c.holdsFractions() && c.holdsNumbers() || c.mostly(unitCell) {
-		return examples
-	}
-	for i, cell := range examples {
-		examples[i] = strings.Map(func(r rune) rune {
-			switch {
-			case unicode.IsDigit(r):
-				return '9'
-			case unicode.IsLower(r):
-				return 'a'
-			case unicode.IsLetter(r):
-				return 'A'
-			}
-			return r
-		}, cell)
-	}
-	return slices.Compact(examples)
 }

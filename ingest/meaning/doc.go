@@ -8,7 +8,7 @@
 //	doubt.go                   lists what a person must decide
 //	findings.go                knows results that are words
 //	wide*.go, unit.go          find the tests of a file that has a column for each, and their units
-//	mapping.go                 [Map] a file's fields to a table's columns
+//	namesakes.go               pairs a file's fields with a table's columns that have no role
 //	personal.go                finds names, addresses and phone numbers
 //	status.go                  knows the words that cancel a result
 //

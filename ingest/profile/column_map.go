@@ -9,7 +9,6 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/jsonscan"
-	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -18,27 +17,15 @@ import (
 // column, as a date and its time of day do. One name may fill two; see dialect.RangeTarget.
 type ColumnMap map[string]*string
 
-// ParseColumnMap parses columns=, which is a list such as PatNr:patient_id|Notiz: or a JSON object.
-func ParseColumnMap(text string) (ColumnMap, error) {
-	if text == "" {
-		return nil, nil
-	}
-	bad := loadoption.BadValue("columns", text, "FILE_NAME:TABLE_NAME pairs separated by |, or a JSON object")
+func parsePairs(text string) (_ ColumnMap, isValid bool) {
 	m := ColumnMap{}
-	if text[0] == '{' {
-		if json.Unmarshal([]byte(text), &m) != nil {
-			return nil, bad
-		}
-		return m, m.Validate()
-	}
-
 	for pair := range strings.SplitSeq(text, "|") {
 		from, to, ok := strings.Cut(pair, ":")
 		if last := strings.LastIndexByte(pair, ':'); ok && strings.HasPrefix(pair, jsonscan.PathPrefix) {
 			from, to = pair[:last], pair[last+1:] // a path may select by a URL
 		}
 		if !ok {
-			return nil, bad
+			return nil, false
 		}
 		m[from] = nil
 		to = strings.TrimSpace(to)
@@ -46,10 +33,22 @@ func ParseColumnMap(text string) (ColumnMap, error) {
 			m[from] = &to
 		}
 	}
-	return m, m.Validate()
+	return m, true
 }
 
-// String is the inverse of ParseColumnMap.
+// Lookup returns the target for a field that has one of the given names. It is empty if the field is left out.
+func (m ColumnMap) Lookup(names ...string) (target string, found bool) {
+	for _, name := range names {
+		for from, to := range m {
+			if dialect.SameName(from, name) {
+				return *cmp.Or(to, new(string)), true
+			}
+		}
+	}
+	return "", false
+}
+
+// String returns the map as a value of columns=.
 func (m ColumnMap) String() string {
 	var pairs []string
 	for _, from := range slices.Sorted(maps.Keys(m)) {

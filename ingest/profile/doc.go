@@ -3,7 +3,7 @@
 // The record has three parts, which differ in who writes them:
 //
 //	mapping.go, wide.go   a steward's [Mapping] of headings to columns, with default options
-//	remembered.go         the columns= that a sender has confirmed for one header
+//	remembered.go         the [Reading] (reading.go) under which a file with one header has loaded
 //	record.go, keep.go    the habits that the source's files have declared or proved, such as a time zone
 //
 // The first two are documents in the catalog. The habits travel in the receipts, so they are committed and reverted

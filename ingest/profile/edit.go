@@ -122,7 +122,7 @@ func (e *RecordEdit) checkHeaders(before SourceRecord) error {
 	}
 	if len(e.Headers) > 0 && !slices.EqualFunc(e.Headers, before.Headers, same) {
 		return errs.New(errs.Invalid, "bad-source-record", "headers are confirmed with a file, and cannot be edited").
-			WithHint("send a file with columns= and remember=1, or forget all headers with an empty list")
+			WithHint("send a file with columns=, or forget all headers with an empty list")
 	}
 	return nil
 }

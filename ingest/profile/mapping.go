@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
@@ -117,10 +116,11 @@ func MappingFor(snap *catalog.Snapshot, t *schema.Table, source string) (*Mappin
 // RejectEditor returns an editor for the rejected lines of d, whose receipt is r. It names the fields as a correction
 // will: by the delivery's own columns= and the source's mapping.
 func RejectEditor(snap *catalog.Snapshot, d *catalog.Delivery, r *receipt.Receipt) (*reject.Editor, error) {
-	columns, err := ParseColumnMap(r.Mapping["columns"])
+	reading, err := ParseReading(r.Mapping["columns"])
 	if err != nil {
 		return nil, err
 	}
+	columns := reading.Columns
 	table, _ := snap.TableByID(d.Table)
 	if mapping, err := MappingFor(snap, table, d.Source); err != nil {
 		return nil, err
@@ -133,10 +133,8 @@ func RejectEditor(snap *catalog.Snapshot, d *catalog.Delivery, r *receipt.Receip
 		if byPosition && field < len(r.Columns) {
 			return r.Columns[field].Name
 		}
-		for from, to := range columns {
-			if dialect.SameName(from, name) {
-				return *cmp.Or(to, new(string))
-			}
+		if target, isMapped := columns.Lookup(name); isMapped {
+			return target
 		}
 		return name
 	}), nil

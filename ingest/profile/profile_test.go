@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/txn"
 )
 
-func TestParseColumnMap(t *testing.T) {
+func TestParseReading(t *testing.T) {
 	for text, want := range map[string]string{
 		"PatNr:patient|Notiz:": `{"Notiz":null,"PatNr":"patient"}`,
 		`{"a:b":"c"}`:          `{"a:b":"c"}`,
@@ -19,15 +19,15 @@ func TestParseColumnMap(t *testing.T) {
 		"no colon":             "",
 		`{"a":`:                "",
 	} {
-		m, err := profile.ParseColumnMap(text)
+		m, err := profile.ParseReading(text)
 		if (err != nil) != (want == "") {
 			t.Errorf("%s: %v", text, err)
 		}
 		if err != nil {
 			continue
 		}
-		if again := ingesttest.Must(profile.ParseColumnMap(m.String())); m.JSON() != want || again.JSON() != want {
-			t.Errorf("%s: got %s and then %s, want %s", text, m.JSON(), again.JSON(), want)
+		if again := ingesttest.Must(profile.ParseReading(m.String())); m.Columns.JSON() != want || again.Columns.JSON() != want {
+			t.Errorf("%s: got %s and then %s, want %s", text, m, again, want)
 		}
 	}
 }

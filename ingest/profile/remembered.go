@@ -3,11 +3,13 @@ package profile
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -26,13 +28,13 @@ const (
 	maxRememberedBytes = 64 << 10
 )
 
-// Remembered is the columns= that a sender confirmed for files with one header. Unlike a Mapping it needs no right to
-// manage the table: it does only what the sender could ask for with every file.
+// Remembered is the reading under which a source's file with one header has loaded. Unlike a Mapping it needs no right
+// to manage the table: it does only what the sender could ask for with every file.
 type Remembered struct {
-	Header  []string  `json:"header"`
-	Columns ColumnMap `json:"columns"`
-	By      string    `json:"by,omitempty"`
-	At      time.Time `json:"at"`
+	Header []string `json:"header"`
+	Reading
+	By string    `json:"by,omitempty"`
+	At time.Time `json:"at"`
 }
 
 type storedRemembered struct {
@@ -74,7 +76,7 @@ func rememberedOf(snap *catalog.Snapshot, t *schema.Table, source string) ([]sto
 	all, err := decodeRemembered(d.Body)
 	if err != nil {
 		return nil, errs.As(err).WithHint("forget them with DELETE /v1/tables/%s/remembered-columns/%s, and send "+
-			"the file with columns= and remember=1", url.PathEscape(t.Name), url.PathEscape(source))
+			"the file again", url.PathEscape(t.Name), url.PathEscape(source))
 	}
 	return all, nil
 }
@@ -96,6 +98,11 @@ func sameHeader(a, b []string) bool {
 // fits reports whether the table still has the columns, and has not gained one for a field that is left out.
 func (s *storedRemembered) fits(t *schema.Table) bool {
 	isMissing := func(column string) bool { return t.Column(column) < 0 }
+	for _, test := range s.Tests {
+		if slices.ContainsFunc(slices.Collect(maps.Values(test.Columns)), isMissing) {
+			return false
+		}
+	}
 	for from, to := range s.Columns {
 		if to != nil && slices.ContainsFunc(t.FilledColumns(*to), isMissing) {
 			return false
@@ -107,26 +114,37 @@ func (s *storedRemembered) fits(t *schema.Table) bool {
 	return true
 }
 
-// RememberedColumns returns the columns that a source has confirmed for a header, or nil.
-func RememberedColumns(snap *catalog.Snapshot, t *schema.Table, source string, header []string) (ColumnMap, error) {
+// RememberedReading returns the reading of a source's header, which may be empty.
+func RememberedReading(snap *catalog.Snapshot, t *schema.Table, source string, header []string) (Reading, error) {
 	all, err := rememberedOf(snap, t, source)
-	for _, s := range all {
-		if sameHeader(s.Header, header) {
-			return s.Columns, nil
-		}
-	}
-	return nil, err
+	return (&Memory{headers: all}).ConfirmedReading(t, header), err
 }
 
-// ConfirmedColumns is RememberedColumns for a load. It returns nil if the table has changed since in a way that calls
-// for a new confirmation.
-func (m *Memory) ConfirmedColumns(t *schema.Table, header []string) ColumnMap {
+// ConfirmedReading is RememberedReading for a load. It is empty if the table has changed since in a way that calls for
+// a new reading.
+func (m *Memory) ConfirmedReading(t *schema.Table, header []string) Reading {
 	for _, s := range m.headers {
 		if sameHeader(s.Header, header) && s.fits(t) {
-			return s.Columns
+			return s.Reading
 		}
 	}
-	return nil
+	return Reading{}
+}
+
+// NearestReading returns the latest reading of a header that has at least two thirds of the given headings. A file
+// that gains or loses a test thus raises no question about the others.
+func (m *Memory) NearestReading(t *schema.Table, header []string) Reading {
+	for _, s := range m.headers {
+		known := map[string]bool{}
+		for _, heading := range s.Header {
+			known[dialect.HeadingKey(heading)] = true
+		}
+		shared := slices.DeleteFunc(slices.Clone(header), func(h string) bool { return !known[dialect.HeadingKey(h)] })
+		if 3*len(shared) >= 2*len(header) && s.fits(t) {
+			return s.Within(header)
+		}
+	}
+	return Reading{}
 }
 
 // Remember stores the columns that a sender has confirmed, in place of any for the same header. If it cannot, it
@@ -144,13 +162,18 @@ func (rs Records) Remember(
 	}
 	hasHeader := func(s storedRemembered) bool { return sameHeader(s.Header, confirmed.Header) }
 	i := slices.IndexFunc(known, hasHeader)
-	if i >= 0 && known[i].Columns.JSON() == confirmed.Columns.JSON() && known[i].fits(t) {
+	if i >= 0 && known[i].Reading.String() == confirmed.Reading.String() && known[i].fits(t) {
 		return ""
 	}
 
 	known = slices.DeleteFunc(known, hasHeader)
 	known = slices.Insert(known, 0, storedRemembered{confirmed, t.NextColumn})
-	body, err := json.Marshal(rememberedDocument{rememberedVersion, known[:min(len(known), maxRemembered)]})
+	known = known[:min(len(known), maxRemembered)]
+	body, err := json.Marshal(rememberedDocument{rememberedVersion, known})
+	for len(body) > maxRememberedBytes && len(known) > 1 {
+		known = known[:len(known)-1]
+		body, err = json.Marshal(rememberedDocument{rememberedVersion, known})
+	}
 	if len(body) > maxRememberedBytes {
 		return "the header is too long; store them as a mapping"
 	}

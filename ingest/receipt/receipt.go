@@ -82,6 +82,8 @@ type Receipt struct {
 	Aftermath    []string              `json:"aftermath,omitempty"`     // of a revert, for earlier statements
 	Record       *StoredRecord         `json:"source_record,omitempty"` // as of this delivery
 
+	Question *Question `json:"question,omitempty"` // about the headings of a file that is kept
+
 	Readers string `json:"readers,omitempty"` // who could read the table that this load has created
 
 	NothingToSend string `json:"nothing_to_send,omitempty"` // the reason for which the period is declared empty

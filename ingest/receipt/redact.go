@@ -49,6 +49,9 @@ func (n *StatementNote) redact(withText bool) {
 func (r *Receipt) withholdLines() {
 	r.LinesWithheld = r.Rejected > 0 || len(r.Aside) > 0
 	r.FirstRejects, r.Aside = nil, nil
+	if r.Question != nil {
+		r.Question = r.Question.WithoutCells()
+	}
 	r.Record = nil    // it is for the source's senders and the table's managers
 	r.HeaderLine = "" // it may be a record that was taken for a header
 	if r.NothingToSend != "" {

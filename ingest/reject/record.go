@@ -98,6 +98,15 @@ func Describe(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *di
 	return out
 }
 
+// Line returns the Record for a line of a file that is kept whole.
+func Line(number int64, text string) Record {
+	r := Record{Line: number, Reason: "the file awaits an answer about its headings", Raw: text}
+	if !utf8.ValidString(text) {
+		r.Raw, r.RawBase64 = "", []byte(text)
+	}
+	return r
+}
+
 // describeWide describes the line that a result comes from, and names a test's cell by its heading.
 func describeWide(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *dialect.File, keep int) Record {
 	rec := &ch.Records[r.Record]

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -88,4 +89,26 @@ func (r *Record) errorCell() string {
 		text += fmt.Sprintf("; only the first %d of its %d bytes were kept", kept, r.RawBytes)
 	}
 	return text
+}
+
+// errEnough ends the copying of lines.
+var errEnough = errors.New("enough lines")
+
+// WriteLines writes a file that was kept whole, or its first lines up to about limit bytes. Each line keeps its number,
+// so an erased one is blank.
+func (r *Reader) WriteLines(to io.Writer, limit int64) error {
+	w, next := bufio.NewWriter(to), int64(1)
+	err := r.Each(func(rec *Record) error {
+		if limit < 0 {
+			return errEnough
+		}
+		text := strings.Repeat("\n", int(max(rec.Line-next, 0))) + rec.Raw + string(rec.RawBase64) + "\n"
+		next, limit = next+int64(strings.Count(text, "\n")), limit-int64(len(text))
+		_, err := w.WriteString(text)
+		return err
+	})
+	if err != nil && !errors.Is(err, errEnough) {
+		return err
+	}
+	return w.Flush()
 }

@@ -34,6 +34,8 @@ type Config struct {
 
 	UsualCharset string // see dialect.Usual
 
+	Extracted *Extraction // set if the upload is the text of an earlier Body
+
 	listing *Listing // set if the tables are only listed
 }
 
@@ -66,6 +68,9 @@ func Open(ctx context.Context, upload io.Reader, cfg Config) (*Body, error) {
 		return nil, err
 	}
 
+	if cfg.Extracted != nil {
+		b.restore(cfg.Extracted)
+	}
 	if cfg.Member != "" && b.Member == "" {
 		b.Warnings = append(b.Warnings, "member= was ignored, because the file is not a ZIP archive")
 	}

@@ -48,6 +48,7 @@ type heldDelivery struct {
 	adds   bool // to the period's rows, which it does not replace
 
 	undecided bool // between adding and replacing
+	question  bool // about its headings
 	declined  bool
 }
 
@@ -64,6 +65,9 @@ func NewSurvey(snap *catalog.Snapshot) *Survey {
 			held.period, held.adds = h.Delivery.Period, h.Delivery.Append
 			held.empty = stored.DeclaresEmptyPeriod(&h.Delivery)
 			held.undecided, held.declined = h.IsUndecided(), h.Rejected
+			if held.question = h.Delivery.HasQuestion(); held.question {
+				held.adds = false // its load decides that
+			}
 			s.held = append(s.held, held)
 		}
 	}
@@ -103,6 +107,8 @@ func (h heldDelivery) itemOfSender() Item {
 	switch {
 	case h.declined:
 		return h.item("was declined")
+	case h.question:
+		return h.item("is kept until you or a steward answer a question about its headings")
 	case h.undecided:
 		return h.item("may add to its period or replace it. Send it again and choose, or wait for a steward")
 	}

@@ -35,6 +35,9 @@ func writeNeeded(w io.Writer, snap *catalog.Snapshot) error {
 		}
 	}
 	for _, f := range loss.HeldFiles(snap) {
+		if h, _ := snap.Held(f.Delivery); h.Delivery.HasQuestion() { // it has the columns that its table leaves out
+			continue
+		}
 		id := f.Key() // an erasure may replace single files
 		if err == nil {
 			_, err = out.Write(id[:])

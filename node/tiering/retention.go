@@ -22,13 +22,15 @@ const maxRetired = 10_000
 // retirer retires expired periods while this node leads.
 type retirer struct {
 	*Tiering
-	done doneTables
+	done      doneTables
+	expiredAt time.Time // see expireQuestions
 }
 
 func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning time.Duration, failed error) {
 	if !r.cfg.IsLeader() {
 		return 0, nil
 	}
+	failed = r.expireQuestions(ctx, view, time.Now())
 	r.done.forgetUnruled(view)
 	for _, t := range view.Tables() {
 		rule, err := lifecycle.Of(view, t.ID)

@@ -77,7 +77,7 @@ const (
 // Run works until ctx ends.
 func (t *Tiering) Run(ctx context.Context) {
 	var loops sync.WaitGroup
-	cool, retire := &cooler{t, doneTables{}}, &retirer{t, doneTables{}}
+	cool, retire := &cooler{t, doneTables{}}, &retirer{Tiering: t, done: doneTables{}}
 	loops.Go(func() { t.repeat(ctx, loop.Tiering, "segments cannot go cold", cool.round) })
 	loops.Go(func() { t.repeat(ctx, loop.Tiering, "cold segments cannot be dropped", (&follower{Tiering: t}).round) })
 	loops.Go(func() { t.repeat(ctx, loop.Retention, "old periods cannot be retired", retire.round) })

@@ -33,6 +33,8 @@ func FindHeldFiles(snap *catalog.Snapshot, table uint32, expected *sources.Atten
 		h.reasons[[2]string{source, period}] = "held for approval"
 		if w.Undecided {
 			h.reasons[[2]string{source, period}] = "held until it is added or replaces the period"
+		} else if w.Question {
+			h.reasons[[2]string{source, period}] = "held with a question about its headings"
 		}
 	}
 	if h != nil {

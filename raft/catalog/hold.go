@@ -40,8 +40,11 @@ func (c *CommitDelivery) IsUndecided() bool {
 	return c.Delivery.Named && !c.Replace && !c.Delivery.Append
 }
 
-// IsOutdated reports whether the delivery was rejected only because a later file has taken its place.
-func (h *Held) IsOutdated() bool { return h.Rejected && strings.HasPrefix(h.Reason, outdatedReason) }
+// IsOutdated reports whether the delivery was rejected only because a later one has taken its place.
+func (h *Held) IsOutdated() bool {
+	_, isAnswered := h.LoadedAs()
+	return isAnswered || h.Rejected && strings.HasPrefix(h.Reason, outdatedReason)
+}
 
 // IsUndecided reports whether the approval must decide between adding the delivery and replacing its slot.
 func (h *Held) IsUndecided() bool { return h.commit.IsUndecided() }
@@ -193,7 +196,7 @@ func (ds *documentSet) rivalsOf(c *CommitDelivery, table uint32) []*Held {
 		return nil
 	}
 	return slices.DeleteFunc(ds.heldOf(table), func(h *Held) bool {
-		isDisplaced := c.Replace
+		isDisplaced := c.Replace && !h.Delivery.HasQuestion()
 		if h.IsUndecided() {
 			isDisplaced = h.Delivery.SHA256 == c.Delivery.SHA256
 		}
@@ -250,6 +253,9 @@ func (c *DecideDelivery) apply(s *state) (Result, error) {
 	if !c.Approve {
 		s.documents.rejectHeld(h, c.Reason, c.By, s.advance(c.At))
 		return Result{Delivery: &h.Delivery, Held: true}, nil
+	}
+	if h.Delivery.HasQuestion() {
+		return Result{}, errs.New(errs.Conflict, "not-held", "delivery %s awaits an answer, not approval", c.Delivery)
 	}
 	if h.IsUndecided() {
 		h.commit.Replace, h.commit.Delivery.Append = c.Replace, !c.Replace

@@ -26,12 +26,14 @@ type Waiting struct {
 	Slot      Slot
 	BytesIn   int64 // of its file; 0 for a declaration that there is nothing to send
 	Undecided bool  // see Held.IsUndecided
+	Question  bool  // see Delivery.HasQuestion
 }
 
 func waitingOf(h *Held) Waiting {
 	slot := h.Delivery.Slot()
 	slot.Source, slot.Period = strings.Clone(slot.Source), strings.Clone(slot.Period) // or they keep the body alive
-	return Waiting{ID: h.id(), Slot: slot, BytesIn: h.Delivery.BytesIn, Undecided: h.IsUndecided()}
+	d := &h.Delivery
+	return Waiting{ID: d.ID, Slot: slot, BytesIn: d.BytesIn, Undecided: h.IsUndecided(), Question: d.HasQuestion()}
 }
 
 // WaitingSlots yields the slot of each delivery that Waiting yields.

@@ -143,6 +143,11 @@ func rewriteMapping(m *rewriting, body object) (lost []string) {
 	}
 	setMember(m, body, "options", options)
 
+	return append(lost, m.rewriteTests(body)...)
+}
+
+// rewriteTests rewrites the columns beside the tests of a mapping or of a remembered header.
+func (m *rewriting) rewriteTests(body object) (lost []string) {
 	if tests := member[map[string]object](m, body, "tests"); len(tests) > 0 {
 		for _, heading := range slices.Sorted(maps.Keys(tests)) {
 			beside := member[columnMap](m, tests[heading], "columns")
@@ -189,7 +194,7 @@ func rewriteRemembered(m *rewriting, body object) (lost []string) {
 			return slices.ContainsFunc(member[[]string](m, header, "header"), is)
 		})
 
-		missing := m.rewriteColumnMap(columns)
+		missing := append(m.rewriteColumnMap(columns), m.rewriteTests(header)...)
 		if m.replaces() {
 			missing = append(missing, m.gainedColumns(columns, nextColumn)...)
 			nextColumn = m.To.NextColumn

@@ -10,6 +10,26 @@ export interface Problem {
   sql?: { offset: number; length: number };
 }
 
+/** What becomes of one column of a file with a new header. */
+export interface Heading {
+  heading: string;
+  column?: string;
+  beside?: boolean;
+  guess?: boolean;
+  cells?: string[];
+}
+
+/** Whether a new header is read rightly. */
+export interface Question {
+  doubts: string[];
+  examples?: string[];
+  headings: Heading[];
+  /** The roles that no heading has yet. */
+  open?: string[];
+  columns: string;
+  expires?: string;
+}
+
 export interface Grant {
   right?: string;
   role?: string;
@@ -111,6 +131,7 @@ export interface Mapping {
 
 export interface Delivery {
   delivery_id: string;
+  has_question?: boolean;
   table: string;
   source: string;
   period: string;
@@ -146,6 +167,7 @@ export interface Receipt extends Omit<Delivery, "state" | "open" | "replaced"> {
   outside_period?: { share: number; column: string };
   mapping?: { columns?: string; missing_key?: string };
   columns_remembered?: boolean;
+  question?: Question;
   rehearsal?: boolean;
   records_in: number;
   amended: number;

@@ -188,7 +188,11 @@ function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & {
       {state === "held" && (
         <Notice tone="info">
           {receipt ? outcomeOf({ ...receipt, state }) : outcomeText.held}{" "}
-          {!receipt?.nothing_to_send && <b>{effectOfApproval(delivery, receipt)}</b>}
+          {delivery.has_question ? (
+            <a href={linkTo("receipt", { id: delivery.delivery_id })}>{sendText.answerIt}</a>
+          ) : (
+            !receipt?.nothing_to_send && <b>{effectOfApproval(delivery, receipt)}</b>
+          )}
         </Notice>
       )}
       {state === "rejected" && receipt?.held_for && (
@@ -198,7 +202,12 @@ function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & {
       {state === "deletions" && <EndDeletions delivery={delivery} reload={reload} />}
       {state === "held" && (sends || can("approve")) && (
         <Decision
-          delivery={{ ...delivery, results: receipt?.results, needs_mode: receipt?.needs_mode }}
+          delivery={{
+            ...delivery,
+            results: receipt?.results,
+            needs_mode: receipt?.needs_mode,
+            question: receipt?.question,
+          }}
           reload={reload}
         />
       )}

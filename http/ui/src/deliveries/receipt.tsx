@@ -16,6 +16,7 @@ import { Card, Facts, InPageHead, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
 import { Corrections } from "./corrections";
 import { Findings, Understood } from "./findings";
+import { KeptQuestion } from "./kept";
 import { lastVersion, undoTarget } from "./versions";
 import { effectOfApproval, endInWords, shownState } from "./words";
 
@@ -69,7 +70,8 @@ interface Props {
   reload(): void;
 }
 
-export function outcomeOf({ state = "", keeps_deletions, nothing_to_send, held_for }: Receipt) {
+export function outcomeOf({ state = "", question, keeps_deletions, nothing_to_send, held_for }: Receipt) {
+  if (question && state === "held") return sendText.kept;
   if (keeps_deletions && state !== "deletions") return resultText.deletionsEnded;
   return (nothing_to_send && emptyMonth.outcomes[state]) || outcomeText[shownState(state, { held_for })];
 }
@@ -77,7 +79,7 @@ export function outcomeOf({ state = "", keeps_deletions, nothing_to_send, held_f
 function Details({ receipt, reload }: Props) {
   const { table, source, period, state = "", amends } = receipt;
   const open = state === "live" ? receipt.rejected - receipt.amended : 0;
-  const isFile = !receipt.keeps_deletions && !receipt.nothing_to_send;
+  const isFile = !receipt.keeps_deletions && !receipt.nothing_to_send && !receipt.question;
   const editable = state === "live" && can("load") && !receipt.lines_withheld;
   return (
     <>
@@ -96,6 +98,8 @@ function Details({ receipt, reload }: Props) {
         {amends && <a href={linkTo("receipt", { id: amends })}>{t.deliveries.corrects}</a>}
         {receipt.keeps_deletions ? (
           <p>{month.deletions(receipt.deleted ?? 0, receipt.filename)}</p>
+        ) : receipt.question ? (
+          state === "held" && <KeptQuestion receipt={receipt} question={receipt.question} />
         ) : receipt.nothing_to_send ? (
           <p>{emptyMonth.because(receipt.nothing_to_send)}</p>
         ) : (
@@ -145,7 +149,7 @@ function Details({ receipt, reload }: Props) {
 }
 
 interface Acting {
-  delivery: Pick<Receipt, "delivery_id" | "accepted" | "results" | "nothing_to_send" | "needs_mode">;
+  delivery: Pick<Receipt, "delivery_id" | "accepted" | "results" | "nothing_to_send" | "needs_mode" | "question">;
   reload(): void;
 }
 
@@ -223,7 +227,7 @@ export function Decision({ delivery, reload }: Acting) {
   }
   return (
     <div class="row no-print">
-      {delivery.needs_mode ? (
+      {delivery.question ? null : delivery.needs_mode ? (
         <>
           <Action primary run={() => decide("approve", { mode: "append" })}>
             {month.approveAdding}

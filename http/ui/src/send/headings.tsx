@@ -1,27 +1,24 @@
 import { withoutCompanions } from "../api/names";
 import type { Preview, Receipt, Table } from "../api/types";
+import { formatMapping, isTest, LEFT_OUT, parseMapping, withNamesakes } from "../deliveries/mapping";
+import { targetChoices } from "../deliveries/question";
 import { route, setParams } from "../state/route";
 import { sendText } from "../text/send";
 import { Select } from "../widgets/form";
-import { formatMapping, parseMapping, withNamesakes } from "./mapping";
-import { LEFT_OUT } from "./proposal";
 
-/** Lets the sender say which column of the table an unknown header means. */
-export function HeaderMatching({
-  preview,
-  table,
-  remembered,
-}: {
-  preview: Preview;
-  table: Table;
-  remembered?: Receipt;
-}) {
-  const known = table.columns.map(({ name }) => name);
-  const offered = withoutCompanions(table.columns).map(({ name }) => name);
-  const unknown = withoutCompanions(preview.columns).filter(
-    ({ name }) => !known.some((k) => k.toLowerCase() === name.toLowerCase()),
+/** Lets the sender change which column of the table a heading means. `read` is a check that has read them. */
+export function HeaderMatching({ preview, table, read }: { preview: Preview; table: Table; read?: Receipt }) {
+  const mapping = { ...parseMapping(read?.mapping?.columns), ...parseMapping(route.value.params.columns) };
+  const tests = Object.entries(mapping).flatMap(([heading, target]) =>
+    isTest(target) ? [heading, ...Object.keys(target.columns ?? {})] : [],
   );
-  const mapping = parseMapping(route.value.params.columns ?? remembered?.mapping?.columns);
+  const known = [...table.columns.map(({ name }) => name), ...tests].map((name) => name.toLowerCase());
+  const unknown = withoutCompanions(preview.columns).filter(
+    ({ name }, i) => !known.includes(name.toLowerCase()) && !tests.includes(preview.headings?.[i]?.trim() ?? ""),
+  );
+  const targets = Object.values(mapping).filter((target) => typeof target === "string");
+  const [low, high] = ["ref_low", "ref_high"].map((name) => table.columns.find((c) => c.name === name)?.name);
+  const choices = targetChoices(table, [...targets, low && high && `${low}..${high}`]);
 
   function choose(heading: string, column: string) {
     const headings = preview.columns.map(({ name }) => name);
@@ -34,8 +31,8 @@ export function HeaderMatching({
       {unknown.map(({ name }) => (
         <Select
           label={sendText.headerMeans(name)}
-          value={Object.hasOwn(mapping, name) ? (mapping[name] ?? LEFT_OUT) : ""}
-          choices={[...offered, [LEFT_OUT, sendText.notNeeded]]}
+          value={Object.hasOwn(mapping, name) ? String(mapping[name] ?? LEFT_OUT) : ""}
+          choices={choices}
           onChange={(column) => choose(name, column)}
         />
       ))}

@@ -117,7 +117,7 @@ export interface Row extends Outcome {
   spent: boolean;
   /** Its rows were there before this upload, which changes nothing. */
   repeat: boolean;
-  state: "ready" | "in" | "kept" | "left out" | "rival" | "failed";
+  state: "ready" | "in" | "kept" | "left out" | "rival" | "failed" | "unclear";
 }
 
 /**
@@ -129,6 +129,7 @@ export function rowsOf(checked: [StoredUpload, Split][], loaded: string[] = []):
   const stateOf = ({ part, receipt, problem }: Outcome): Row["state"] => {
     if (problem) return problem.code === "same-slot" ? "rival" : "failed";
     if (!receipt) return "left out";
+    if (receipt.question) return "unclear";
     if (receipt.duplicate || !receipt.rehearsal) return "in";
     return part.existing_rows !== undefined && receipt.needs_mode && !modeOf(part.period) ? "kept" : "ready";
   };
@@ -137,7 +138,7 @@ export function rowsOf(checked: [StoredUpload, Split][], loaded: string[] = []):
   );
 
   // The server sees one upload at a time, so it cannot know of a rival in another.
-  const wanted = rows.filter(({ state }) => state !== "in" && state !== "left out");
+  const wanted = rows.filter(({ state }) => state !== "in" && state !== "left out" && state !== "unclear");
   for (const row of wanted) {
     const shared = wanted.some((other) => other !== row && other.part.period === row.part.period);
     if (row.part.period && shared && modeOf(row.part.period) !== "append") row.state = "rival";

@@ -1,4 +1,4 @@
-import type { Problem, Receipt, Table } from "../api/types";
+import type { Problem, Receipt } from "../api/types";
 import { Findings } from "../deliveries/findings";
 import { plainWords } from "../deliveries/words";
 import { formatPeriod, sentence } from "../lib/format";
@@ -9,19 +9,14 @@ import { sendText } from "../text/send";
 import { batch } from "../text/months";
 import { sources } from "../text/sources";
 import { Await, ErrorHelp, Notes, Notice } from "../widgets/notice";
-import type { Row } from "./parts";
-import { ProposedColumns } from "./proposal";
 
 interface Props {
   problem: Problem;
-  row: Row;
-  table: Table;
   retry?(): void;
   /** Checks the file again, without a limit on rejected rows. */
   checkLeniently?(abort: AbortSignal): Promise<Receipt>;
 }
 
-export const isAboutHeadings = ({ detail }: Problem) => detail.includes("\nproposed mapping:");
 export const isQuestion = ({ code }: Problem) => code === "ambiguous-file" || code === "unknown-charset";
 
 /** Says why a file cannot be loaded, and offers the ways on. */
@@ -46,8 +41,6 @@ export function Refusal(props: Props) {
         <Notice tone="warn">
           <a href={linkWith({ table: better, columns: "" })}>{sendText.fitsTable(better)}</a>
         </Notice>
-      ) : isAboutHeadings(props.problem) ? (
-        <ProposedColumns key={detail} detail={detail} row={props.row} table={props.table} />
       ) : (
         <Reason {...props.problem} />
       )}
@@ -55,14 +48,6 @@ export function Refusal(props: Props) {
         <a class="button" href={linkWith({ force: 1 })}>
           {sendText.useItAnyway}
         </a>
-      )}
-      {hint.includes("missing_key=generate") && (
-        <>
-          <p>{sendText.withoutNumbers}</p>
-          <a class="button" href={linkWith({ missing_key: "generate" })}>
-            {sendText.sendWithoutNumbers}
-          </a>
-        </>
       )}
       {(status >= 429 || !code) && props.retry && <button onClick={props.retry}>{t.widgets.tryAgain}</button>}
       {code !== "too-many-rejects" && <Notes notes={[detail, hint]} />}

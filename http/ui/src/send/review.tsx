@@ -1,12 +1,14 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Params } from "../api/http";
-import type { Job, Problem, Table } from "../api/types";
+import { follow, type Params, v1 } from "../api/http";
+import type { Job, Problem, Receipt, Table } from "../api/types";
 import { Corrections } from "../deliveries/corrections";
+import { formatMapping, parseMapping } from "../deliveries/mapping";
+import { HeaderQuestion } from "../deliveries/question";
 import { plainWords } from "../deliveries/words";
 import { formatPeriod } from "../lib/format";
 import { unique } from "../lib/lists";
 import { useLoad } from "../state/load";
-import { route } from "../state/route";
+import { linkTo, redirect, route, setParams } from "../state/route";
 import { remember } from "../state/storage";
 import { sendText } from "../text/send";
 import { batch as text } from "../text/months";
@@ -18,10 +20,9 @@ import { HeaderMatching } from "./headings";
 import { Choices, Months } from "./months";
 import { checkSplit, checkWhole, commitSplit, rehearse, type Row, rowsOf, type Split } from "./parts";
 import { FilePreview, readingOptions } from "./preview";
-import { isAboutHeadings, Refusal } from "./refusal";
+import { isQuestion, Refusal } from "./refusal";
 import { commit, type StoredUpload } from "./transfer";
-import { isAboutReading, Verdict } from "./verdict";
-import { WideFile } from "./wide";
+import { Verdict } from "./verdict";
 
 interface Props {
   uploads: StoredUpload[];
@@ -112,9 +113,9 @@ export function Review(props: Props) {
 
   const rows = rowsOf(checked, loaded.current);
   const [ready, received] = [having(rows, "ready"), slot ? [] : having(rows, "in")];
-  const absent = having(rows, "kept", "left out", "rival", "failed");
+  const absent = having(rows, "kept", "left out", "rival", "failed", "unclear");
   const busy = loading || !current;
-  const finished = !busy && !having(rows, "ready", "kept", "rival", "failed").length;
+  const finished = !busy && !having(rows, "ready", "kept", "rival", "failed", "unclear").length;
   const done = finished && received.length > 0;
   useEffect(() => {
     if (route.value.screen !== "send") return;
@@ -157,13 +158,27 @@ export function Review(props: Props) {
     }
   }
 
+  /** Sends the files as they are, so that they are kept with their question. */
+  async function leaveQuestion() {
+    let kept: Receipt | undefined;
+    for (const upload of unique(having(rows, "unclear").map((row) => row.upload))) {
+      const [params, { signal }] = [paramsOf(props, upload.id), alive.current];
+      kept = slot
+        ? (await follow<Job<Receipt>>(v1`/jobs/${(await commit(upload.id, params)).id}`, signal)).result
+        : (await commitSplit(upload, params, signal)).files.find(({ receipt }) => receipt?.question)?.receipt;
+    }
+    remember("sending", "");
+    if (kept) redirect(linkTo("receipt", { id: kept.delivery_id }));
+  }
+
   const unspent = rows.filter((row) => !row.spent && row.state !== "left out");
-  const misread = unspent.find(({ problem }) => problem && isAboutReading(problem));
+  const misread = unspent.find(({ problem }) => problem && isQuestion(problem));
   const sample = misread ?? unspent.find(({ state }) => state === "failed") ?? unspent[0];
   const notRead = checked.flatMap(([, split]) => split.not_read ?? []);
   const remembered = unspent.find(({ receipt }) => receipt?.columns_remembered)?.receipt;
-  const mayBeWide =
-    /-column$/.test(sample?.problem?.code ?? "") || sample?.receipt?.warnings.some((w) => w.includes("--tests"));
+  const unclear = having(rows, "unclear");
+  const question = unclear[0]?.receipt?.question;
+  const hasReading = unspent.find(({ receipt }) => receipt?.mapping?.columns)?.receipt;
   const leniently = (abort: AbortSignal) =>
     rehearse(uploads[0].id, { ...paramsOf(props, uploads[0].id), max_rejects: "100%" }, abort);
 
@@ -180,18 +195,28 @@ export function Review(props: Props) {
         <Failure error={error} retry={again} />
         {remembered && <small class="muted">{text.remembered}</small>}
         {notRead.length > 0 && <Notice tone="warn">{text.notRead(notRead)}</Notice>}
-        {slot ? (
+        {question ? (
+          current && (
+            <HeaderQuestion
+              key={question.columns}
+              {...{ question, table }}
+              answer={(chosen) =>
+                setParams({ columns: formatMapping({ ...parseMapping(columns), ...parseMapping(chosen) }) })
+              }
+            >
+              {!check && <Action run={leaveQuestion}>{sendText.askSteward}</Action>}
+            </HeaderQuestion>
+          )
+        ) : slot ? (
           rows.map(
             (row) =>
               (current || !row.problem) && <Verdict row={row} table={table} retry={again} checkLeniently={leniently} />,
           )
         ) : (
           <>
-            {misread?.problem && <Refusal problem={misread.problem} row={misread} table={table} retry={again} />}
+            {misread?.problem && <Refusal problem={misread.problem} retry={again} />}
             <Choices rows={unspent} />
-            {rows.some(({ problem }) => !problem || !isAboutHeadings(problem)) && (
-              <Months rows={rows} table={table} locked={loading} />
-            )}
+            <Months rows={rows} table={table} locked={loading} />
           </>
         )}
         {busy ? (
@@ -204,6 +229,7 @@ export function Review(props: Props) {
           <Notice tone="info">{sendText.onlyChecked}</Notice>
         ) : (
           ready.length > 0 &&
+          !question &&
           !having(rows, "rival").length && (
             <div class="row middle">
               <Action primary run={slot ? loadWhole : loadMonths}>
@@ -222,17 +248,13 @@ export function Review(props: Props) {
         <FilePreview
           id={sample.upload.id}
           inside={sample.part}
-          receipt={slot && sample.receipt}
+          receipt={slot && !question ? sample.receipt : undefined}
           refused={!!sample.problem}
         >
-          {(preview) => (
-            <>
-              {source && mayBeWide && <WideFile preview={preview} table={table} source={source} saved={again} />}
-              {(sample.problem ? !isAboutHeadings(sample.problem) : columns || remembered) && (
-                <HeaderMatching preview={preview} table={table} remembered={remembered} />
-              )}
-            </>
-          )}
+          {(preview) =>
+            !question &&
+            (sample.problem || columns || hasReading) && <HeaderMatching {...{ preview, table }} read={hasReading} />
+          }
         </FilePreview>
       )}
     </>

@@ -1,5 +1,5 @@
 import { useId } from "preact/hooks";
-import type { Problem, Receipt, Table } from "../api/types";
+import type { Receipt, Table } from "../api/types";
 import { Findings, Remarks } from "../deliveries/findings";
 import { remarksOf } from "../deliveries/words";
 import { linkTo, linkWith } from "../state/route";
@@ -10,7 +10,7 @@ import { Notice } from "../widgets/notice";
 import { chooseMonth, decide, type Mode, modeOf, withMode } from "./decisions";
 import { discardUploads } from "./file";
 import type { Row } from "./parts";
-import { isAboutHeadings, isQuestion, Refusal } from "./refusal";
+import { isQuestion, Refusal } from "./refusal";
 
 /** The share of rows from which the server warns, and from which it divides a file that has no month. */
 const TOLERATED_SHARE = 0.05;
@@ -35,7 +35,7 @@ function badgeOf(row: Row): [tone: string, label: string] {
   if (state === "in" && receipt?.state === "held") return ["info", text.held];
   if (state === "in") return ["good", repeat ? text.alreadyLoaded : text.loaded];
   if (state === "kept") return ["warn", text.undecided];
-  if (row.problem && isAboutReading(row.problem)) return ["warn", text.needsAnswer];
+  if (row.problem && isQuestion(row.problem)) return ["warn", text.needsAnswer];
   if (state !== "ready") return state === "left out" ? ["", text.leftOut] : ["bad", text.blocked];
   return warningsAbout(row).length || receipt?.rejected || receipt?.held_for
     ? ["warn", text.check]
@@ -85,15 +85,11 @@ export function Verdict({ row, table, common, ...ways }: Props) {
       ) : problem?.code === "no-period" ? (
         <span>{text.chooseMonth}</span>
       ) : (
-        problem &&
-        !(common && isAboutReading(problem)) && <Refusal problem={problem} row={row} table={table} {...ways} />
+        problem && !(common && isQuestion(problem)) && <Refusal problem={problem} {...ways} />
       )}
     </div>
   );
 }
-
-/** Such a refusal is about all months of a file, and stands above their list. */
-export const isAboutReading = (problem: Problem) => isAboutHeadings(problem) || isQuestion(problem);
 
 function AddOrReplace({ row, table }: Pick<Props, "row" | "table">) {
   const id = useId();

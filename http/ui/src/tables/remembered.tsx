@@ -12,7 +12,7 @@ import { ListCard } from "../widgets/list";
 
 interface Remembered {
   source: string;
-  headers: { header: string[]; columns: Mapping["columns"]; by?: string; at: string }[];
+  headers: { header: string[]; columns: Mapping["columns"]; tests?: object; by?: string; at: string }[];
 }
 
 export const Renames = ({ columns = {} }: Pick<Mapping, "columns">) =>
@@ -35,6 +35,7 @@ export function RememberedColumns({ table: { name } }: { table: Table }) {
         [t.deliveries.hospital, (row) => hospitalLabel(row.source)],
         [text.headings, (row) => row.header.join(", ")],
         [tableText.columns, (row) => <Renames columns={row.columns} />],
+        [text.tests, (row) => Object.keys(row.tests ?? {}).join(", ")],
         [text.confirmed, (row) => [row.by, formatTime(row.at)].filter(Boolean).join(", ")],
       ]}
       actions={({ source }) => (

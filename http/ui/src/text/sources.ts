@@ -15,14 +15,9 @@ export const sources = {
 };
 
 export const wide = {
-  question: "Does this file have a column for each test? Name them once, and each cell becomes a result.",
-  askSteward: "If this file has a column for each test, ask a steward to check it here once and name those columns.",
-  describe: "Name the tests",
-  holds: (heading: string, beside: string[]) => `${heading}${beside.length ? ` (with ${beside.join(", ")})` : ""} is`,
   aTest: "A test",
   code: "Code of the test",
   unit: "Unit of the test",
-  undecided: (heading: string) => `Choose what "${heading}" is.`,
 };
 
 export const resultText = {

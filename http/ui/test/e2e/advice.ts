@@ -45,10 +45,9 @@ story("proposals mark their guesses, and ask what they cannot tell", null, async
     "other.csv",
     file(other, (i) => `final;W${i % 4}`),
   );
-  await p.see("Please choose");
+  await p.see("they are left out: Osztaly");
   await p.page.getByRole("row", { name: /^Mertek A guess mmol\/L · mg\/L/ }).waitFor();
   equal(await p.page.getByLabel('Your column "Lower limit" is').inputValue(), "ref_low");
-  equal(await p.control("Use these columns").isDisabled(), true);
   await p.inspect("advice-headings");
   await p.choose('Your column "Osztaly" is', "ward");
   await p.click("Use these columns");

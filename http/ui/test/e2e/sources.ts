@@ -41,21 +41,22 @@ story("a clerk says once what a point means, and changes the hospital's record",
   await api("DELETE", "/tables/gases");
 });
 
-story("a steward names the tests of a wide file", "steward1", async (p) => {
+story("a steward answers the question of a wide file", "steward1", async (p) => {
   await api("POST", "/sql", "CREATE TABLE panel (patient TEXT, test TEXT, value DOUBLE, unit TEXT, flag TEXT)");
   await p.open("send?table=panel&source=Talklinik&period=2025-01");
   await p.drop("panel.csv", "Pat No,Urea (mmol/L),Flag,Hb,Unit,Flag\n1,9.5,H,13.1,g/dL,\n2,,,8.2,g/dL,L\n");
-  await p.click("Name the tests");
-  await p.page.getByLabel("Pat No is").selectOption("patient");
-  for (const field of await p.page.locator("dialog input").all()) {
+  await p.see("Patient 1 has Urea of 9.5 mmol/L");
+  for (const field of await p.page.getByLabel(/(Code|Unit) of the test/).all()) {
     const proposed = await field.inputValue();
     await field.fill(MARKUP);
     await field.fill(proposed);
   }
   await p.inspect("sources-wide");
-  await p.page.locator("dialog input").first().press("Enter");
-  await p.click("Load 3 rows");
-  await p.see("For your records");
+  await p.click("Leave the question to a steward");
+  await p.see("counts once its question is answered");
+  await p.inspect("sources-kept");
+  await p.click("Use these columns");
+  await p.see("Rows in the file");
   const flagged =
     "SELECT GROUP_CONCAT(CONCAT_WS(' ', patient, test, unit, flag) ORDER BY patient) FROM panel WHERE flag > ''";
   equal(await scalar(flagged), "1 Urea mmol/L H,2 Hb g/dL L");

@@ -1,0 +1,219 @@
+package blueprint_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/assaydb/assay/ingest/ingesttest"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
+)
+
+// further returns a month of a further hospital. The line has the patient, the day, the test, its value and the number
+// of the row, for each of which it may have a verb such as %[3]s.
+func further(m int, header, line string) string {
+	file := header + "\n"
+	for row := range 56 {
+		test, value := "NA", fmt.Sprint(130+row%17)
+		if row%2 == 1 {
+			test, value = "K", fmt.Sprintf("4.%d", 1+row%9)
+		}
+		day := fmt.Sprintf("2025-%02d-%02d", m, row/2+1)
+		text := fmt.Sprintf(line+"%.0[5]s", fmt.Sprint(730000+37*(row/2%14)), day, test, value, fmt.Sprint(1000*m+row))
+		file += text + "\n"
+	}
+	return file
+}
+
+const (
+	// Nothing here names the patient, and neither code may be dropped unasked.
+	unclearHeader = "Kartya,Mikor,Mi,Mennyi,Miben,Egyeb"
+	unclearLine   = "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L,x%.1[5]s"
+)
+
+// loads sends a file of the source B that must count at once.
+func (p *platform) loads(file, query string) *ingest.Receipt {
+	p.t.Helper()
+	r, err := p.try(file, "source=B&"+query)
+	if err != nil || r.State != "" {
+		p.t.Fatalf("%s: %v; %+v", query, err, r)
+	}
+	return r
+}
+
+// asks sends a file of the source B that must be kept with a question.
+func (p *platform) asks(file, query, doubt string) *ingest.Receipt {
+	p.t.Helper()
+	r, err := p.try(file, "source=B&"+query)
+	if err != nil || r.Question == nil || r.State != receipt.StateHeld {
+		p.t.Fatalf("%s is not kept: %v; %+v", query, err, r)
+	}
+	if said := strings.Join(r.Question.Doubts, "\n"); !strings.Contains(said, doubt) {
+		p.t.Errorf("the question does not mention %q:\n%s", doubt, said)
+	}
+	return r
+}
+
+func (p *platform) answer(r *ingest.Receipt, a ingest.Answer) *ingest.Receipt {
+	p.t.Helper()
+	loaded, err := p.Answer(p.t.Context(), r.DeliveryID, a)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return loaded
+}
+
+func TestASureHeaderLoadsAndIsRemembered(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	const header = "Pat-Nr;Nachname;Station;Abnahmedatum;Uhrzeit;Analyt;Wert;Einheit;Referenzbereich"
+	const line = "%[1]s;Muster;W%.1[5]s;%[2]s;08:15;%[3]s;%[4]s;mmol/L;1-150"
+
+	if r := p.loads(further(1, header, line), ""); r.Period != "2025-01" || r.Remembered {
+		t.Errorf("the first file has the period %q, and remembered is %t", r.Period, r.Remembered)
+	}
+	if r := p.loads(further(2, header, line), ""); r.Period != "2025-02" || !r.Remembered {
+		t.Errorf("the second file has the period %q, and remembered is %t", r.Period, r.Remembered)
+	}
+	p.wantRows("results", `730\d{3},2025-0[12]-\d\d.08:15.*,K,4\.\d+,.*mmol/L,1\.0+,.*150\.0+`, 56)
+	p.wantRows("results", "Muster", 0)
+}
+
+func TestAnUnclearHeaderIsAskedOnce(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	first := p.asks(further(1, unclearHeader, unclearLine), january, "Kartya")
+	second := p.asks(further(2, unclearHeader, unclearLine), "", "Mennyi")
+	if again := p.asks(further(1, unclearHeader, unclearLine), january, ""); again.DeliveryID != first.DeliveryID {
+		t.Error("the same file is kept twice")
+	}
+	shown := ingesttest.Must(p.Receipt(t.Context(), first.DeliveryID)).Question
+	if want := "Patient 730000 has K of 4.2 mmol/L on 2025-01-01."; shown.Examples[0] != want {
+		t.Errorf("the examples are %q", shown.Examples)
+	}
+	p.wantRows("results", "730", 0)
+
+	loaded := ingesttest.Must(p.Approve(t.Context(), second.DeliveryID, "steward", txn.Choices{}))
+	p.loads(further(3, unclearHeader, unclearLine), march)
+	p.wantRows("results", `730\d{3},2025-0[123]-.*,mmol/L`, 3*56)
+
+	if now := ingesttest.Must(p.Receipt(t.Context(), second.DeliveryID)); now.DeliveryID != loaded.DeliveryID {
+		t.Errorf("the kept file leads to %s, not to its load", now.DeliveryID)
+	}
+	p.answer(first, ingest.Answer{})
+	if !p.loads(further(1, unclearHeader, unclearLine), january).Duplicate {
+		t.Error("the answered file is no duplicate")
+	}
+	p.wantRows("results", "730", 3*56)
+}
+
+func TestAnAnswerNamesRoles(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	nobody := p.asks(further(2, "Date,Analyte,Value", "%[2]s,%[3]s,%[4]s"), february, "No heading was found")
+	if _, err := p.Answer(t.Context(), nobody.DeliveryID, ingest.Answer{}); ingesttest.Code(err) != "question-open" {
+		t.Errorf("an answer without the patient gives %v", err)
+	}
+
+	kept := p.asks(further(1, "Egy,Ketto,Date,Test,Value", "9%.5[1]s,%[1]s,%[2]s,%[3]s,%[4]s"), january, "patient")
+	a := ingest.Answer{Choices: blueprint.Choices{Roles: map[string]string{"patient": "Ketto"}}, OnlyShow: true}
+	if got := p.answer(kept, a).Question.Examples[0]; !strings.HasPrefix(got, "Patient 730000 has K") {
+		t.Errorf("the example is %q", got)
+	}
+	p.wantRows("results", "730", 0)
+	a.OnlyShow = false
+	p.answer(kept, a)
+	p.wantRows("results", `,730\d{3},2025-01`, 56)
+}
+
+func TestNoDoubtfulColumnPassesUnasked(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ name, header, line, doubt, rows string }{
+		{
+			"a laboratory's number", "RESULTING_LAB_ID,MRN,Collected,Test,Result", "70%.1[5]s%.1[3]s,%[1]s,%[2]s,%[3]s,%[4]s",
+			"RESULTING_LAB_ID", `-\w{20},730`,
+		},
+		{
+			"surnames under the patient's heading", "patient,MRN,taken,test,value", "Doe,%[1]s,%[2]s,%[3]s,%[4]s",
+			"suit it better: patient", `,730\d{3},2025`,
+		},
+		{
+			"a further column", "result_id,patient,taken,test,value,ward", "R%[5]s,%[1]s,%[2]s,%[3]s,%[4]s,W%[3]s",
+			"left out: ward", `R\d+,730`,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			p := setUp(t, month(1))
+			p.answer(p.asks(further(1, c.header, c.line), january, c.doubt), ingest.Answer{})
+			p.loads(further(2, c.header, c.line), february)
+			p.wantRows("results", c.rows, 2*56)
+		})
+	}
+}
+
+func TestAFurtherHospitalsUrineStaysApart(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	file := "MRN,Collected,Test,Specimen Type,Result,Units\n"
+	for day := 1; day <= 28; day++ {
+		file += fmt.Sprintf("M%d,2025-01-%02d,Creatinine,Serum,0.9%d,mg/dL\n", 5000+day%9, day, day%10)
+		file += fmt.Sprintf("M%d,2025-01-%02d,Creatinine,Urine,1%02d.5,mg/dL\n", 5000+day%9, day, day)
+	}
+	p.loads(file, january)
+	p.wantRows("results", `,Creatinine,0\.9`, 28)
+	p.wantRows("results", `,Creatinine \(Urine\),1\d\d\.5`, 28)
+}
+
+func TestAWideHospitalGainsATest(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	wide := func(m int, heading, cell string) string {
+		file := "MRN,Sample date,K (mmol/L),Na (mmol/L)" + heading + "\n"
+		for day := 1; day <= 28; day++ {
+			file += fmt.Sprintf("M%d,2025-%02d-%02d,4.%d,%d%s\n", 5000+day%9, m, day, day%10, 130+day%17, cell)
+		}
+		return file
+	}
+	p.loads(wide(1, "", ""), january)
+	p.loads(wide(2, ",Hb (g/dL)", ",13.5"), february)
+	faulty := p.loads(strings.Replace(wide(3, "", ""), "2025-03-09", "2025-03-99", 1), march)
+	p.loads("MRN,Sample date,K (mmol/L),Na (mmol/L)\nM5000,2025-03-09,4.9,139\n", march+"&amends="+faulty.DeliveryID.String())
+
+	p.wantRows("results", `,K,4\..*mmol/L`, 3*28)
+	p.wantRows("results", `,Hb,13\.5.*g/dL`, 28)
+}
+
+func TestAnAnswerSparesALaterFile(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	kept := p.asks(further(1, unclearHeader, unclearLine), january, "")
+	p.loads(further(1, "patient,taken,test,value,unit", "%[1]s,%[2]s,%[3]s,%[4]s1,mmol/L"), january)
+
+	if _, err := p.Answer(t.Context(), kept.DeliveryID, ingest.Answer{}); ingesttest.Code(err) != "held-outdated" {
+		t.Errorf("the answer gives %v", err)
+	}
+	p.wantRows("results", `,K,4\.\d1`, 28)
+}
+
+func TestMonthsComeFromTheDates(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	p.loads(month(1), "")
+	r := p.loads(month(2)+strings.TrimPrefix(month(3), header), "")
+	if len(r.Months) != 2 || r.Months[0].Period != "2025-02" || r.Accepted != 2*56 {
+		t.Errorf("the receipt has the months %+v", r.Months)
+	}
+	p.wantRows("results", "final", 3*56)
+}
+
+func TestSwappedHeadingsAreNotRemembered(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	p.loads(month(1, `;(135|3,5);(145|5,1);`, ";$2;$1;"), january+"&columns=ref_low:ref_high|ref_high:ref_low")
+	p.loads(month(2), february)
+	p.wantRows("results", `mmol/L,135\.0+,.*145\.0+`, 2*28)
+}

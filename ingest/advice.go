@@ -78,7 +78,12 @@ func (c *conversion) withCommand(e *errs.Error) *errs.Error {
 	if len(remedy.Readings) > 0 {
 		first = "check the option that is marked as a guess; if it is right, " + first
 	}
-	e.Detail += formatNotes(notes) + formatParams(params)
+	e.Detail += formatNotes(notes)
+	if req.answer != nil { // the file is kept, with the options that it has had so far
+		maps.DeleteFunc(params, func(name, value string) bool { return req.params[name] == value })
+		return e.WithHint("%sanswer again%s", first, strings.TrimSuffix(" with "+advise.Query(params), " with "))
+	}
+	e.Detail += formatParams(params)
 	return e.WithHint("%sthis command loads the file: %s", first, advise.Command(req.FileName, req.Table, params))
 }
 

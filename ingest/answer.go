@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -110,6 +111,9 @@ func (l *Loader) loadAllKept(ctx context.Context, asked *Receipt, table uint32, 
 
 		switch {
 		case err != nil && isAsked:
+			if e := errs.As(err); e != nil && e.Code == errcode.AmbiguousFile {
+				e.Hint = "the file stays kept; answer again with one of these options"
+			}
 			return nil, err
 		case err != nil:
 			notes = append(notes, fmt.Sprintf("delivery %s has these headings too, but needs its own answer", d.ID))

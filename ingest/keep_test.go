@@ -93,3 +93,15 @@ func TestEachFileOfASplitUploadIsKept(t *testing.T) {
 	}
 	r.wantRows("t", "007,2025-01-14,K,4.500|007,2025-02-14,K,4.600|008,2025-03-14,K,4.700")
 }
+
+func TestARefusedAnswerKeepsTheFile(t *testing.T) {
+	t.Parallel()
+	r := newAskingRig(t)
+	kept := r.mustSend("t", "Karte,Datum,Analyt,Wert\n007,01/02/2025,K,4.5\n008,03/02/2025,K,4.6\n", "source=A&period=x")
+	_, err := r.loader.Answer(t.Context(), kept.DeliveryID, ingest.Answer{})
+	wantMention(t, err, "answer again")
+
+	a := ingest.Answer{Parameters: map[string]string{"date_format": "%d/%m/%Y"}}
+	must(r.loader.Answer(t.Context(), kept.DeliveryID, a))
+	r.wantRows("t", "007,2025-02-01,K,4.500|008,2025-02-03,K,4.600")
+}

@@ -34,9 +34,9 @@ func (s site) keptLines(r *ingest.Receipt) string {
 func TestErasureReachesAKeptFile(t *testing.T) {
 	s := openSite(t, nil).withLabs()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
-	before := s.keepFile("2025-01", "42,Erased,K,4.1\n43,Stays,K,42\n")
+	before := s.keepFile("2025-01", "42,Erased,K,4\n43,Stays,K,42\n")
 	s.erase("42@H7")
-	after := s.keepFile("2025-02", "42,Erased,K,4.3\n43,Stays,K,4.4\n")
+	after := s.keepFile("2025-02", "42,Erased,K,5\n43,Stays,K,6\n")
 
 	for _, r := range []*ingest.Receipt{before, after} {
 		shown, err := s.node.Loader().Receipt(s.ctx, r.DeliveryID)
@@ -50,7 +50,7 @@ func TestErasureReachesAKeptFile(t *testing.T) {
 	s.expect("SELECT COUNT(*) FROM labs WHERE _source = 'H7'", "0", "incomplete")
 	_, err := s.node.Loader().Answer(s.ctx, before.DeliveryID, ingest.Answer{})
 	s.must(err)
-	s.expect("SELECT patient, value * 10 = 420 FROM labs WHERE _source = 'H7' ORDER BY _period", "43 true | 43 false", "")
+	s.expect("SELECT patient, value FROM labs WHERE _source = 'H7' ORDER BY _period", "43,42 | 43,6", "")
 }
 
 func TestAQuestionExpires(t *testing.T) {

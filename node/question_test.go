@@ -9,6 +9,8 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // keepFile sends a file whose first heading is only a guess for the patient.
@@ -67,4 +69,27 @@ func TestAQuestionExpires(t *testing.T) {
 	}
 	_, err := s.node.Loader().Answer(s.ctx, kept.DeliveryID, ingest.Answer{})
 	s.expectCode(err, "already-rejected")
+}
+
+func TestNoBackupKeepsAFileWithAQuestion(t *testing.T) {
+	s := openSite(t, map[string]string{"mirror": "file://" + t.TempDir()}).withLabs()
+	s.keepFile("2025-01", "42,Doe,K,4\n")
+	_, err := s.node.Backups().Create(s.ctx)
+	s.must(err)
+
+	snap := s.node.Catalog().Snapshot()
+	asked := map[schema.ID]bool{}
+	for _, f := range loss.HeldFiles(snap) {
+		asked[f.Key()], asked[f.Delivery] = true, true
+	}
+	for segment := range snap.AllSegments() {
+		asked[segment.ID] = true
+	}
+	needed, err := s.node.Backups().Needed(s.ctx, asked)
+	s.must(err)
+	for _, f := range loss.HeldFiles(snap) {
+		if needed[f.Key()] || needed[f.Delivery] || len(needed) == 0 {
+			t.Errorf("the backup needs %v, and the kept file is %+v", needed, f)
+		}
+	}
 }

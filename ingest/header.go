@@ -142,11 +142,11 @@ func (ld *load) fitHeader(ctx context.Context, snap *catalog.Snapshot, file *dia
 		return nil, err
 	}
 
+	nearest := ld.memory.NearestReading(table, file.Headings)
 	in := &blueprint.Fitting{
 		Sample: sample, Keys: keys, Snapshot: snap, Table: ld.sender.confine(table, ld.req, file),
-		Supplied: file.Supplied,
+		Supplied: file.Supplied, Known: ld.req.Options.Over(nearest.Over(ld.header.mapped)),
 	}
-	in.Known = ld.req.Options.Reading.Over(ld.memory.NearestReading(table, file.Headings).Over(ld.header.mapped))
 	answer := ld.req.answer
 	if answer != nil {
 		in.Choices = answer.Choices
@@ -159,7 +159,7 @@ func (ld *load) fitHeader(ctx context.Context, snap *catalog.Snapshot, file *dia
 		return nil, &unclearHeader{fit.Question, file}
 	case answer != nil:
 		return fit, nil
-	case !fit.Applies || ld.mayLackHeader(table, file):
+	case !fit.Applies && nearest.IsEmpty() || ld.mayLackHeader(table, file):
 		return nil, nil
 	case len(fit.Question.Doubts) > 0:
 		if other := ld.betterTable(file); other != nil {

@@ -31,6 +31,8 @@ var markers = [...]string{
 	"neg", "pos", "negative", "positive", "TNTC", "trace", "ND", "n.d.", "hemolyzed", "see comment",
 	"negativ", "positiv", "haemolysed", "detected", "not detected", "target not detected", "undetectable", "undetected",
 	"nicht nachweisbar", "reactive", "non-reactive", "nonreactive", "equivocal", "indeterminate", "no growth",
+	// Results that also mean other things, so they do not show that a new column has results.
+	"S", "I", "R", "susceptible", "sensitive", "intermediate", "resistant", "absent", "present",
 }
 
 // The sections of markers.
@@ -38,6 +40,7 @@ const (
 	nanMarker              = 3
 	firstMissingMarker     = 4
 	firstQualitativeMarker = 31
+	firstAmbiguousMarker   = 57
 )
 
 // markerIndex returns the index in markers, ignoring case, or -1.
@@ -282,7 +285,7 @@ func (k *classifier) word(cell []byte) cellInfo {
 	info := cellInfo{classes: 1 << c, marker: uint8(marker + 1)}
 	switch {
 	case c != classWord:
-	case marker >= firstQualitativeMarker || isGrade(cell):
+	case marker >= firstQualitativeMarker && marker < firstAmbiguousMarker || isGrade(cell):
 		info.classes |= 1 << traitResult
 	case marker < 0 && !isLetter(cell[0]) && hintOf(cell) != NoHint:
 		info.classes |= 1 << traitMisspelt

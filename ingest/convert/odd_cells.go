@@ -48,7 +48,8 @@ func (d *decider) staysTyped(odd oddCells) bool {
 func (d *decider) mostlyUnreadable(odd oddCells) bool {
 	e := &d.e
 	words := odd.Count - odd.misspelt - e.count(classMissing)
-	known := min(words, e.count(traitResult))
+	ambiguous, _ := e.listMarkers(firstAmbiguousMarker, len(markers))
+	known := min(words, e.count(traitResult)+ambiguous)
 	saysNothing := d.target.Excerpt || words == 1 && (d.target.Text == Present || d.target.Type.Scale > 0)
 	return odd.misspelt > odd.values || !saysNothing && words-known > (odd.values+known)*wordsPerValue
 }

@@ -69,6 +69,9 @@ func (a *Assignment) TestColumns() []TestColumn {
 	if !a.declared[Specimen] {
 		a.holders[Specimen] = nil
 	}
+	if a.Named(ResultID) == "" { // what differs in each line cannot tell the results of one line apart
+		a.holders[ResultID] = nil
+	}
 	a.valueParts, a.tests = nil, nil
 
 	var tests []TestColumn

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,71 +16,165 @@ import (
 	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/txn"
-	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
-// outcome is what became of one export. Without a refusal and without faults, it is right.
+// outcome is what became of the exports of one layout. Without a refusal and without faults, it is right.
 type outcome struct {
-	asked   []string // roles
+	asked   []string // roles, or the months of kept files
 	roles   string   // which column got which role
 	refusal error
 	faults  []string // differences between the table and the known results
 	leaks   []string // columns that identify the patient, and were kept
+
+	files, held int
 }
 
-// checkSystems sets up a table from each export, and logs the score. A refusal lowers the score, but is no failure.
+// checkSystems sends each layout in three ways for twelve months, and logs the score. A refusal or a hold lowers the
+// score, but is no failure.
 func checkSystems(t *testing.T, systems []system) {
 	var exports []systemFile
 	for i, s := range systems {
 		exports = append(exports, s.exports(i)...)
 	}
 
-	score := map[string]int{}
-	for _, e := range exports {
-		t.Run(e.name+"/"+e.variant, func(t *testing.T) {
-			defer func() { // the other files still get their score
-				if cause := recover(); cause != nil {
-					score["crashed"]++
-					t.Errorf("panic: %v\n%s", cause, debug.Stack())
+	for way, follow := range map[string]func(systemFile, *testing.T) outcome{
+		"sample": systemFile.asSample, "first load": systemFile.asFirstLoad, "further hospital": systemFile.asFurtherHospital,
+	} {
+		t.Run(way, func(t *testing.T) {
+			score := map[string]int{}
+			for _, e := range testtier.OneIn(t, 5, exports) {
+				e.months = 2 // the second shows that the reading of other headings is remembered
+				if e.variant == "plain" {
+					e.months = testtier.Size(t, 2, 12)
 				}
-			}()
-
-			o := e.follow(t)
-			report := fmt.Sprintf("asked %v; %s", o.asked, o.roles)
-			if e.unseen {
-				score["files of unseen layouts"]++
+				t.Run(e.name+"/"+e.variant, func(t *testing.T) { follow(e, t).judge(t, score) })
 			}
-			switch {
-			case o.refusal != nil:
-				score["refused"]++
-				t.Logf("refused: %v; %s", o.refusal, report)
-			case len(o.faults) > 0:
-				score["silently wrong"]++
-				t.Errorf("silently wrong: %s; %s", strings.Join(o.faults, "; "), report)
-			case len(o.asked) > 1:
-				score["right with more questions"]++
-				t.Logf("right: %s", report)
-			default:
-				score["right with at most one question"]++
-			}
-			if len(o.leaks) > 0 {
-				score["keep an identifier"]++
-				t.Errorf("identifying columns are kept: %v", o.leaks)
+			for _, what := range slices.Sorted(maps.Keys(score)) {
+				t.Logf("score: %d %s", score[what], what)
 			}
 		})
 	}
-	for _, what := range slices.Sorted(maps.Keys(score)) {
-		t.Logf("score: %d %s", score[what], what)
+}
+
+func (o outcome) judge(t *testing.T, score map[string]int) {
+	score["files"] += o.files
+	score["held files"] += o.held
+	report := fmt.Sprintf("asked %v; %s", o.asked, o.roles)
+	switch {
+	case len(o.faults) > 0:
+		score["silently wrong"]++
+		t.Errorf("silently wrong: %s; %s", strings.Join(o.faults, "; "), report)
+	case o.refusal != nil:
+		score["refused"]++
+		t.Logf("refused: %v; %s", o.refusal, report)
+	case len(o.asked) > 1:
+		score["right with more questions"]++
+		t.Logf("right: %s", report)
+	default:
+		score["right with at most one question"]++
+	}
+	if len(o.leaks) > 0 {
+		t.Errorf("identifying columns are kept: %v", o.leaks)
 	}
 }
 
-// follow accepts the proposal to the letter, and answers its questions truthfully.
-func (e systemFile) follow(t *testing.T) (o outcome) {
-	file := e.file(0)
+// sendMonths loads the file of each month into "results". It approves held files, and answers questions truthfully.
+func (e systemFile) sendMonths(p *platform, o *outcome) {
+	for month := range e.months {
+		period := time.Date(2025, time.March+time.Month(month), 1, 0, 0, 0, 0, time.UTC).Format("2006-01")
+		r, err := p.try(e.file(month), "period="+period)
+		if err == nil && r.Question != nil {
+			o.asked = append(o.asked, period)
+			r, err = p.Answer(p.t.Context(), r.DeliveryID, e.answerTo(r.Question))
+		}
+		if err == nil && r.Question != nil {
+			err = fmt.Errorf("still unclear: %s", r.Question.Doubts)
+		} else if err == nil && r.Rejected > 0 {
+			err = fmt.Errorf("%d of %d lines are rejected", r.Rejected, r.RecordsIn)
+		}
+		if err != nil {
+			o.refusal = fmt.Errorf("%s: %w", period, err)
+			return
+		}
+		if o.files++; r.State == receipt.StateHeld {
+			o.held++
+			p.t.Logf("%s is held: %s", period, r.HeldFor)
+			ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward", txn.Choices{}))
+		}
+	}
+}
+
+// answerTo names the headings of the roles that a question shows wrongly. The table's columns are named like their roles.
+func (e systemFile) answerTo(q *receipt.Question) ingest.Answer {
+	choices := blueprint.Choices{Roles: map[string]string{}}
+	var tests []string
+	for i, h := range q.Headings {
+		role, shown := e.fields[i].role, strings.Replace(h.Column, "taken", "time", 1)
+		_, isRole := blueprint.Roles()[role]
+		switch {
+		case strings.HasPrefix(role, "only:") && h.Test == "":
+			tests = append(tests, h.Heading)
+		case !strings.HasPrefix(role, "only:") && h.Test != "" && e.wide:
+			choices.Omit = append(choices.Omit, h.Heading)
+		case role == "specimen" && !strings.Contains(shown, "+"), isRole && role != "name" && role != "specimen" && shown != role:
+			choices.Roles[role] = q.Headings[e.position(role)].Heading
+		case shown == "time" && e.position("time") < 0:
+			choices.Roles["time"] = ""
+		}
+	}
+	if tests != nil {
+		choices.Roles["tests"] = strings.Join(tests, "|")
+	}
+	return ingest.Answer{Choices: choices}
+}
+
+// asFurtherHospital sends the files to a table that another layout has set up.
+func (e systemFile) asFurtherHospital(t *testing.T) (o outcome) {
+	b := propose(t, month(1))
+	p := setUpAs(t, b)
+	if e.sendMonths(p, &o); o.refusal == nil {
+		o.faults = e.faultsOf(p.storedResults(b))
+	}
+	return o
+}
+
+// asFirstLoad lets the first file create the table, which must then hold the files' own lines and cells.
+func (e systemFile) asFirstLoad(t *testing.T) (o outcome) {
+	p := &platform{ingesttest.New(t), t}
+	if e.sendMonths(p, &o); o.refusal != nil {
+		return o
+	}
+	var lines [][]string
+	for month := range e.months {
+		lines = append(lines, e.lines(month)[1:]...)
+	}
+	table, _ := p.Log.Snapshot().Table("results")
+	for i, c := range e.fields {
+		if c.role == "" || c.role == "time" {
+			continue
+		}
+		var sent []storedResult
+		for _, line := range lines {
+			sent = append(sent, storedResult{value: line[i]})
+		}
+		stored := p.storedResults(&blueprint.Blueprint{Measure: measure.Columns{Value: table.Columns[i].Name}})
+		cell := func(r storedResult) string { return canonical(strings.ReplaceAll(r.value, ",", ".")) }
+		if missing := missingCells(stored, sent, cell); len(missing) > 0 || len(stored) != len(sent) {
+			o.faults = append(o.faults, fmt.Sprintf("%s has %d cells of %d, and lacks %.5q", c.heading, len(stored),
+				len(sent), missing[:min(len(missing), 3)]))
+		}
+	}
+	return o
+}
+
+// asSample accepts the proposal to the letter, and answers its questions truthfully.
+func (e systemFile) asSample(t *testing.T) (o outcome) {
 	opts := ingest.Options{Options: dialect.Options{DetectPreset: true}}
-	sniffed := ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(file), opts))
+	sniffed := ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(e.file(0)), opts))
 	b := blueprint.Propose(sniffed, nil, "")
 
 	// A blueprint may respell headings, so columns are matched by position.
@@ -128,26 +221,43 @@ func (e systemFile) follow(t *testing.T) (o outcome) {
 			o.leaks = append(o.leaks, field.heading+"="+field.cell)
 		}
 	}
-	if patient.role != "patient" {
-		patient = e.fields[e.position("patient")]
-	}
-
-	rows, err := loadAsProposed(t, b, file)
-	if err != nil {
-		o.refusal = err
+	if !b.HasMeasure() {
+		o.refusal = errors.New("no table of results")
 		return o
 	}
-	o.faults = e.compare(rows, e.results(0), patient)
-	if len(o.faults) > 0 && e.position("si_value") >= 0 {
-		var converted []knownResult
-		for _, r := range e.results(0) {
-			converted = append(converted, r.inSI())
-		}
-		if faults := e.compare(rows, converted, patient); len(faults) < len(o.faults) {
-			o.faults = faults
-		}
+
+	p := setUpAs(t, b)
+	if e.sendMonths(p, &o); o.refusal == nil {
+		o.faults = e.faultsOf(p.storedResults(b))
 	}
 	return o
+}
+
+// faultsOf compares the stored rows with the known results. A table may take any number of the patient, and a converted
+// copy of the results.
+func (e systemFile) faultsOf(rows []storedResult) (fewest []string) {
+	var known, converted []knownResult
+	for month := range e.months {
+		for _, r := range e.results(month) {
+			known, converted = append(known, r), append(converted, r.inSI())
+		}
+	}
+	forms := [][]knownResult{known}
+	if e.position("si_value") >= 0 {
+		forms = append(forms, converted)
+	}
+	for _, c := range e.fields {
+		for i := 0; i < len(forms) && c.role == "patient"; i++ {
+			faults := e.compare(rows, forms[i], c)
+			if len(faults) == 0 {
+				return nil
+			}
+			if fewest == nil || len(faults) < len(fewest) {
+				fewest = faults
+			}
+		}
+	}
+	return fewest
 }
 
 // answer returns the position of the column that truly has a role, or -1. A unit or limit goes with the value.
@@ -185,36 +295,6 @@ func describeRoles(b *blueprint.Blueprint, fieldOf func(string) exportColumn) st
 
 // storedResult has the cells of a row by their roles. NULL is empty.
 type storedResult struct{ patient, time, test, value, unit, low, high string }
-
-// loadAsProposed returns an error for any refusal that the steward would notice.
-func loadAsProposed(t *testing.T, b *blueprint.Blueprint, file string) ([]storedResult, error) {
-	if err := b.Resolve(); err != nil {
-		return nil, err
-	}
-	if !b.HasMeasure() {
-		return nil, errors.New("no table of results")
-	}
-	p := &platform{ingesttest.New(t), t}
-	if _, err := tables.Put(t.Context(), p.Committer(), "results", b.Definition()); err != nil {
-		return nil, err
-	}
-	table, _ := p.Log.Snapshot().Table("results")
-	if err := b.Settle(t.Context(), p.Committer(), table); err != nil {
-		return nil, err
-	}
-
-	r, err := p.try(file, march)
-	if err != nil {
-		return nil, err
-	}
-	if r.Rejected > 0 {
-		return nil, fmt.Errorf("%d of %d lines are rejected", r.Rejected, r.RecordsIn)
-	}
-	if r.State == receipt.StateHeld {
-		ingesttest.Must(p.Approve(t.Context(), r.DeliveryID, "steward", txn.Choices{}))
-	}
-	return p.storedResults(b), nil
-}
 
 func (p *platform) storedResults(b *blueprint.Blueprint) []storedResult {
 	table, _ := p.Log.Snapshot().Table("results")

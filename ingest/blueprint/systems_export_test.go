@@ -26,7 +26,6 @@ type system struct {
 	numbersOnly bool   // it has no place for a sign or a word
 	wide        bool   // a line for each visit, or for each patient if it has no time; a column for each test
 	menu        menu
-	unseen      bool // the proposal is not tuned on it
 }
 
 type exportColumn struct{ heading, cell, role string }
@@ -46,6 +45,7 @@ type systemFile struct {
 	system
 	variant string
 	fields  []exportColumn
+	months  int // how many files it sends
 }
 
 // results returns those that the file of a month holds.
@@ -68,12 +68,12 @@ func (s system) exports(seed int) []systemFile {
 	empty := parseColumns("test_code= result= unit= patient_id= collection_date= remark=")
 
 	return []systemFile{
-		{s, "plain", own},
-		{s, "decoys", surround(own, decoys)},
-		{s, "empty", surround(own, empty)},
-		{s, "translated", translate(own, seed%3)},
-		{s, "non-Latin", translate(own, 3+seed%3)},
-		{s, "meaningless", obscure(own, seed)},
+		{system: s, variant: "plain", fields: own},
+		{system: s, variant: "decoys", fields: surround(own, decoys)},
+		{system: s, variant: "empty", fields: surround(own, empty)},
+		{system: s, variant: "translated", fields: translate(own, seed%3)},
+		{system: s, variant: "non-Latin", fields: translate(own, 3+seed%3)},
+		{system: s, variant: "meaningless", fields: obscure(own, seed)},
 	}
 }
 
@@ -175,7 +175,8 @@ func (e systemFile) cell(c exportColumn, r knownResult) string {
 	return text.String()
 }
 
-func (e systemFile) file(month int) string {
+// lines returns the header and the records of a month.
+func (e systemFile) lines(month int) [][]string {
 	results := e.results(month)
 	lines := [][]string{nil}
 	for _, c := range e.fields {
@@ -192,10 +193,13 @@ func (e systemFile) file(month int) string {
 			}
 		}
 	}
+	return lines
+}
 
+func (e systemFile) file(month int) string {
 	var text strings.Builder
 	w := csv.NewWriter(&text)
 	w.Comma = cmp.Or(e.delimiter, ',')
-	_ = w.WriteAll(lines) // a Builder never fails
+	_ = w.WriteAll(e.lines(month)) // a Builder never fails
 	return text.String()
 }

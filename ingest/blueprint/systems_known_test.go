@@ -82,10 +82,10 @@ type knownResult struct {
 func knownResults(m menu, month int) []knownResult {
 	random := rand.New(rand.NewPCG(105, uint64(1+month)))
 	var results []knownResult
-	visit := 100 * month
+	visit, days := 100*month, time.Date(2025, time.April+time.Month(month), 0, 0, 0, 0, 0, time.UTC).Day()
 	for patient := range 25 {
 		for nth := range 1 + patient%3 {
-			day := 2 + 8*nth + random.IntN(8)
+			day := 1 + (11*patient+10*nth+month)%days
 			taken := time.Date(2025, time.March+time.Month(month), day, 6+random.IntN(11), random.IntN(60), 0, 0, time.UTC)
 			isOrdered := map[string]bool{
 				"Metabolic panel": visit%5 < 3, "Blood count": visit%2 == 0, "Infection screen": visit%5 >= 3,

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/supersede"
 )
@@ -56,9 +55,7 @@ func keyedLoad(period, rows string) string {
 
 // isHeldForItsPatients reports whether a key of the file names another patient than before.
 func isHeldForItsPatients(r *ingest.Receipt) bool {
-	return slices.ContainsFunc(r.Findings, func(f finding.Finding) bool {
-		return strings.Contains(f.Text, "approve the delivery")
-	})
+	return strings.Contains(fmt.Sprint(r.Findings), "approve the delivery")
 }
 
 // load approves a file that is held for any other finding, such as a key that it has twice.

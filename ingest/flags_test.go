@@ -64,7 +64,7 @@ func TestFlagsAreCutInEveryTableOfResults(t *testing.T) {
 
 func TestFlagsStayWordsOnRequest(t *testing.T) {
 	r := newFlagRig(t)
-	rec := r.mustSend("t", "test,v,volume\nK,4.1,1.5\nK,5.9 H,2 L\n", "flags=keep")
+	rec := r.approved(r.mustSend("t", "test,v,volume\nK,4.1,1.5\nK,5.9 H,2 L\n", "flags=keep"))
 	r.wantRows("t", "K,4.10,NULL,1.5,NULL|K,NULL,5.9 H,NULL,2 L")
 	if said := fmt.Sprint(rec.Warnings); strings.Count(said, "flags=cut") != 1 {
 		t.Errorf("warnings: %s", said)

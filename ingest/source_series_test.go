@@ -72,7 +72,7 @@ var seriesCases = map[string]struct {
 	"a separator per column": {
 		files: []string{"w;v\n" + numberedLines(100, 30, "#,5;1.#"), "w;v\n70,5;1.025\n"}, asks: "decimals=v:.", row: "70.5,1.025",
 	},
-	"counts beside commas": {files: []string{"w;v\n0,5;2.500\n1,5;800\n"}, row: "0.5,2500", asks: "decimals=v:,"},
+	"counts beside commas": {files: []string{"w;v\n0,5;2.500\n1,5;800\n"}, row: "0.5,2500", warns: "became 1234"},
 	"large counts":         {files: []string{"w;v\n0,5;250.000\n1,5;98.000\n"}, row: "1.5,98000", asks: "decimals=v:,"},
 	"commas among many whole numbers": {
 		files: []string{"k;v\n" + strings.Repeat("a;4,5\nb;2,5\nc;1.250\n"+strings.Repeat("d;7\n", 20), 300)}, row: "c,1250.0",
@@ -153,7 +153,7 @@ var seriesCases = map[string]struct {
 
 	"a sign in the format":       {files: []string{packRows("k|v / a|~90 / b|~0 / c|7 / d|8")}, row: "a,90,>,NULL", warns: "number format"},
 	"summary rows":               {files: []string{packRows("k|v / a|1 / b|3 / Mitte|=MEDIAN(B2:B3)→2.5")}, row: "b,3", warns: "1 summary row"},
-	"thousands typed in a sheet": {files: []string{packRows("k|v / a|1 / b|3 / c|2,500,000")}, row: "b,3,NULL", warns: "thousands="},
+	"thousands typed in a sheet": {files: []string{packRows("k|v / a|1 / b|3 / c|2,500,000")}, asks: "force=1", row: "b,3,NULL", warns: "thousands="},
 	"another line of units":      {files: []string{"k,v\n,mg/dL\nP1,1.5\nP2,2.5\n", "k,v\n,mg/L\nP3,1.5\nP4,2.5\n"}, row: "P3,1.5", warns: `to "mg/L"`},
 	"what the source always does": {
 		files: []string{"encoding=windows-1252?Labor\n\nk;v;d\nK\xe4the;1,5;17.01.2025\nb;2,5;18.01.2025\n", "Labor\n\nk;v;d\nJ\xf6rg;<1,5;07.02.2025\nb;tr\xfcb;08.02.2025\n"},

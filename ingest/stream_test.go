@@ -25,7 +25,7 @@ func TestLateNotationIsReadLikeAnEarlyOne(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			load := func(r *rig, file, query string) *ingest.Receipt {
 				r.create("t", []string{"k VARCHAR", "v DECIMAL(9,3)", "w DECIMAL(9,3)", "day DATE", "note VARCHAR"}, nil, nil)
-				return r.mustSend("t", header+file, "trailer=0&"+query)
+				return r.approved(r.mustSend("t", header+file, "trailer=0&"+query))
 			}
 			first, spooled, streamed := newRig(t, 0), newRig(t, 0), newRig(t, 0)
 

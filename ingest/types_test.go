@@ -146,8 +146,8 @@ func TestTypesAndConventions(t *testing.T) {
 
 			var receipt *ingest.Receipt
 			for i, file := range c.files {
-				receipt = r.mustLoad("t", file, typeParameters(t, c.parameters),
-					slot("H1", fmt.Sprintf("2025-%02d", i+1)))
+				receipt = r.approved(r.mustLoad("t", file, typeParameters(t, c.parameters),
+					slot("H1", fmt.Sprintf("2025-%02d", i+1))))
 			}
 
 			rows := r.rows("t")

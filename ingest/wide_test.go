@@ -104,9 +104,9 @@ func TestWideMistakesAreRefused(t *testing.T) {
 func TestWideYearIsSplit(t *testing.T) {
 	r := newLongTable(t, "day DATE")
 	file := "p,day,Sodium,CRP\n" + numberedLines(0, 3000, "p#,2025-01-09,140,1") + "x,2025-02-31,1,2\ny,2025-01-09,1,2x\n" +
-		numberedLines(0, 900, "z#,2025-02-01,141,2")
-	r.wantSplit(file, "", "2025-01:6000 2025-02:1800")
-	if n := len(r.rows("t")); n != 7800 {
+		numberedLines(0, 2000, "z#,2025-02-01,141,2")
+	r.wantSplit(file, "", "2025-01:6000 2025-02:4000")
+	if n := len(r.rows("t")); n != 10_000 {
 		t.Errorf("%d rows", n)
 	}
 }

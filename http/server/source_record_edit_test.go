@@ -1,6 +1,9 @@
 package server_test
 
-import "testing"
+import (
+	"encoding/json"
+	"testing"
+)
 
 func TestSourceRecordChangesColumns(t *testing.T) {
 	s := start(t, setup{})
@@ -15,17 +18,24 @@ func TestSourceRecordChangesColumns(t *testing.T) {
 
 func TestSourceRecordAndMappingNeverDisagreeInSilence(t *testing.T) {
 	s := start(t, setup{})
-	load := func(options, warnings string) {
+	load := func(options string, status int, warnings string) {
 		t.Helper()
-		s.send(t, "PUT", "/v1/tables/t/load?source=A&"+options, "k,at\na,2025-01-05 08:00:00\n").
-			mustMatch(t, 201, `"warnings":\s*\[\s*`+warnings)
+		a := s.send(t, "PUT", "/v1/tables/t/load?source=A&"+options, "k,at\na,2025-01-05 08:00:00\n")
+		a.mustMatch(t, status, `"warnings":\s*\[\s*`+warnings)
+		if status == 202 { // another zone moves every time
+			var held receipt
+			if err := json.Unmarshal([]byte(a.body), &held); err != nil {
+				t.Fatal(err)
+			}
+			s.send(t, "POST", "/v1/deliveries/"+held.ID+"/approve", "").mustMatch(t, 200, "")
+		}
 	}
-	load("period=a", `\]`)
+	load("period=a", 201, `\]`)
 	s.send(t, "PUT", "/v1/tables/t/mappings/A", `{"options":{"tz":"Europe/Oslo"}}`).mustMatch(t, 200, "")
 	s.send(t, "PUT", "/v1/tables/t/sources/A", `{"options":{"tz":"Asia/Tokyo"}}`).mustMatch(t, 400, "comes first")
 
-	load("period=b&tz=Asia/Tokyo", "")
-	load("period=c", ".*sent with tz=Asia/Tokyo, and this one was read with tz=Europe/Oslo")
+	load("period=b&tz=Asia/Tokyo", 201, "")
+	load("period=c", 202, ".*sent with tz=Asia/Tokyo, and this one was read with tz=Europe/Oslo")
 	s.send(t, "PUT", "/v1/tables/t/mappings/A", `{"columns":{"key":"k"}}`).mustMatch(t, 200, "")
-	load("period=d", ".*tz=Europe/Oslo, which its mapping no longer says")
+	load("period=d", 202, ".*tz=Europe/Oslo, which its mapping no longer says")
 }

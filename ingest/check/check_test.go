@@ -171,6 +171,13 @@ func TestApprovedStatusIsAHabitWithoutAMeasure(t *testing.T) {
 	}
 }
 
+func TestFirstCountsProveTheirThousands(t *testing.T) {
+	r := ingesttest.Must(loadVisits(t, ingesttest.New(t), "cases;rate\n1.234;0,95\n987;0,90\n12.345;1,01\n", ""))
+	if cases := r.Columns[0]; cases.Max != "12345" || r.State != "" {
+		t.Errorf("state %q, %+v", r.State, cases)
+	}
+}
+
 func TestFirstDatesAreNeverText(t *testing.T) {
 	for name, file := range map[string]string{
 		"one day":      "code;seen\nC1;01/02/2025\nC2;01/02/2025\n",

@@ -42,7 +42,7 @@ type Roles struct {
 	identifiers []*identifiers
 	cells       cellChecks
 	lookalikes  []*lookalike
-	repeated    *lineCounts // nil if a key makes repeated lines count once
+	repeated    *lineCounts // nil if repeated lines count once, or prove nothing
 }
 
 // rowSet counts some rows, and has the lines of the first few.
@@ -106,8 +106,8 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 		test: t.Column(m.Test), value: t.Column(m.Value), time: t.Column(m.Time),
 		low: t.Column(m.RefLow), high: t.Column(m.RefHigh), unit: t.Column(m.Unit), patient: -1,
 	}
-	if t.HasSubject() {
-		r.patient = t.ColumnByID(t.Subject.Column)
+	if at := t.ColumnByID(t.Subject.Column); t.HasSubject() && !t.Columns[at].IsCarried() { // no file fills that
+		r.patient = at
 	}
 	r.required = r.requiredColumns(fields)
 	if r.time >= 0 {
@@ -129,7 +129,10 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 	r.cells = r.newCellChecks(file, fields)
 	r.lookalikes = r.newLookalikes(fields)
 	isKeyed := t.HasKey() && !slices.ContainsFunc(t.KeyOrdinals(), func(at int) bool { return fields[at] < 0 })
-	if !isKeyed && file.Wide == nil {
+	// Without a patient or a time, equal lines may well be different results.
+	isTime := func(c schema.Column) bool { return c.Type.IsTemporal() }
+	linesDiffer := t.HasSubject() || slices.ContainsFunc(t.Columns, isTime)
+	if linesDiffer && !isKeyed && file.Wide == nil {
 		r.repeated = &lineCounts{}
 	}
 	return r

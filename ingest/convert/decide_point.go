@@ -205,7 +205,10 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 		note.Warn, note.Line = true, cmp.Or(point.line, grouped.Line)
 		why := cmp.Or(point.why, provenBy(n.point, grouped.Line).why)
 		if d.out.Thousands != nil {
-			note.Weight, note.Finding = Serious, finding.MisreadNumber
+			note.Weight = Serious
+			if !d.out.Thousands.OfCounts {
+				note.Finding = finding.MisreadNumber
+			}
 			why += d.out.Thousands.warning()
 		}
 		d.note(note, "was read with %s, %s", form, why)

@@ -13,6 +13,8 @@ type UnconfirmedMark struct {
 	Confirm, Deny string
 	// Rejects is set if Deny rejects those cells, because the rest of the column has the other decimal separator.
 	Rejects bool
+	// OfCounts says that the column leaves no doubt: it holds only whole numbers, such as 987 beside 1.234.
+	OfCounts bool
 }
 
 // confirmsThousands reports whether a person or a cell like 1.234,5 has confirmed the thousands mark of a notation.
@@ -28,6 +30,9 @@ func (d *decider) unconfirmedMark(n notation) *UnconfirmedMark {
 		Mark: n.group, Line: d.e.Classes[n.ambiguousGroup].Line, Rejects: d.e.has(n.fraction),
 		Confirm: "thousands=" + string(n.group), Deny: "decimal=" + string(n.group),
 	}
+	e, t := &d.e, d.target
+	showsCounts := d.isNew() && e.Hundreds && !lone(e.tally(traitInteger), e.thousandsUnder(n.point))
+	u.OfCounts = !u.Rejects && (t.Type.IsInteger() || showsCounts && e.has(traitInteger))
 	if len(d.file.separated) > 1 { // an option for the whole file would also decide for the other columns
 		u.Confirm = fmt.Sprintf("decimals=%s:%c", d.target.Name, n.point)
 		u.Deny = fmt.Sprintf("decimals=%s:%c", d.target.Name, n.group)

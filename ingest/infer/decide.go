@@ -138,7 +138,7 @@ func (y *typing) apply(t *Target) error {
 			}
 		}
 		t.Proven[column.Name] = d.Proven
-		if d.Thousands != nil && d.Form.Thousands != 0 {
+		if d.Thousands != nil && d.Form.Thousands != 0 && !d.Thousands.OfCounts {
 			t.Unconfirmed = append(t.Unconfirmed, UnconfirmedMark{d.Thousands, column.Name})
 		}
 		if d.Places > int(column.Type.Scale) && y.widenable(*column) {

@@ -88,7 +88,7 @@ func TestKeyGivesAClerkNoMoreRights(t *testing.T) {
 
 	n.becomeClerk()
 	n.says(fmt.Sprintf("POST /v1/deliveries/%s/revert?approve_reused=1", replacement.DeliveryID), "reused-keys")
-	n.counts("2025-03", "I,P1,,3,F J,,,3,F K,P1,,3,F", supersede.Counts{New: 3, AlsoInserted: 1})
+	n.says(keyedLoad("2025-03", "I,P1,,3,F J,,,3,F K,P1,,3,F"), `"new":3,.*"also_inserted":1[,}]`)
 }
 
 func TestKeyOfAResultThatWasGivenToAnErasedPatient(t *testing.T) {

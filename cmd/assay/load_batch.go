@@ -30,7 +30,7 @@ type batchLoad struct {
 
 	mu                 sync.Mutex
 	loaded, duplicates int
-	held               int // of both
+	held               int
 	accepted, rejected int64
 	excluded           int64
 	failed             []error
@@ -80,6 +80,9 @@ func (l *batchLoad) summary(ctx context.Context, n int, noun string) error {
 	if l.flags.rehearse {
 		loaded = "would load"
 	}
+	if l.held > 0 {
+		loaded += fmt.Sprintf(", %d held", l.held)
+	}
 	fmt.Fprintf(l.term.Err, "%s: %d %s, %d already there, %d failed; %s, %s\n", plural.Count(n, noun),
 		l.loaded, loaded, l.duplicates, len(l.failed), plural.Count(l.accepted, "row"),
 		report.LeftOut(l.rejected, l.excluded))
@@ -111,13 +114,13 @@ func (l *batchLoad) loadFile(ctx context.Context, f fileLoad) error {
 func (l *batchLoad) record(ctx context.Context, name string, r *client.Receipt) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if r.Duplicate {
-		l.duplicates++
-	} else {
-		l.loaded++
-	}
-	if r.State == receipt.StateHeld {
+	switch {
+	case r.State == receipt.StateHeld:
 		l.held++
+	case r.Duplicate:
+		l.duplicates++
+	default:
+		l.loaded++
 	}
 
 	l.accepted += r.Accepted

@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -250,7 +251,7 @@ func (h loadHandlers) loadPart(
 }
 
 // addFileResult records the outcome of one file.
-func addFileResult(form *api.FormResult, name string, receipt *ingest.Receipt, err error) {
+func addFileResult(form *api.FormResult, name string, r *ingest.Receipt, err error) {
 	if err != nil {
 		p := problem.From(err)
 		form.Files = append(form.Files, api.FileResult{Name: name, Status: p.Status, Problem: &p})
@@ -258,12 +259,12 @@ func addFileResult(form *api.FormResult, name string, receipt *ingest.Receipt, e
 		return
 	}
 
-	file := api.FileResult{Name: name, Status: receiptStatus(receipt), Receipt: api.MustMarshal(receipt)}
+	file := api.FileResult{Name: name, Status: receiptStatus(r), Receipt: api.MustMarshal(r)}
 	form.Files = append(form.Files, file)
 	switch {
-	case file.Status == http.StatusAccepted:
+	case r.State == receipt.StateHeld:
 		form.Held++
-	case receipt.Duplicate:
+	case r.Duplicate:
 		form.Duplicates++
 	default:
 		form.Loaded++

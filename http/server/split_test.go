@@ -14,15 +14,16 @@ func TestSplitByTheAPI(t *testing.T) {
 	h1.expect(load+"H1 "+year, 201, `"filename":"year.csv","sent_by":"h1"`)
 	h1.expect(load+"H1 "+year, 200, `"duplicates":2`)
 
-	// February differs now. The upload stays until it is in, and the job says which months are.
+	// February differs now, and so waits for its mode. The job says what has become of each month.
 	changed := year + "c,2025-02-06\nd,2025-03-05\n"
-	h1.expect(load+"H1&dry_run=1 "+changed, 409, `"existing_rows":1`)
-	commit := "POST /v1/uploads/" + c.upload("h1", changed) + "/commit?table=visits&split=month&source=H1"
+	h1.expect(load+"H1&dry_run=1 "+changed, 200, `"existing_rows":1`)
+	var commit string
 	for _, step := range [][2]string{
-		{"", `"loaded":1,"duplicates":1,"failed":1`},
-		{"", `"loaded":0,"duplicates":2,"failed":1`},
-		{"&replace=2025-02", `"loaded":1,"duplicates":2,"failed":0`},
+		{"", `"loaded":1,"held":1,"duplicates":1,"failed":0`},
+		{"", `"loaded":0,"held":1,"duplicates":2,"failed":0`},
+		{"&replace=2025-02", `"loaded":1,"held":0,"duplicates":2,"failed":0`},
 	} {
+		commit = "POST /v1/uploads/" + c.upload("h1", changed) + "/commit?table=visits&split=month&source=H1"
 		job := "GET /v1/jobs/" + c.locationID(c.try("h1", commit+step[0]))
 		h1.expect(job+"/events", 200, "event: end")
 		h1.expect(job, 200, step[1])

@@ -137,7 +137,7 @@ func TestAnUndoTakesTheCorrectionsAlong(t *testing.T) {
 	withAndWithoutKey(t, func(t *testing.T, c *consortium) {
 		clerk := c.as("h1")
 		c.sendResults("period=2025-01", "R0,P0,2025-01-09\n")
-		id := c.sendResults("period=2025-01&max_rejects=9", flawedResults+"R5,P5,never\n")
+		id := c.sendResults("period=2025-01&max_rejects=9&mode=replace", flawedResults+"R5,P5,never\n")
 		clerk.expect("GET /v1/deliveries/"+id+"/resend.csv", 200, "not a date written YYYY-MM-DD")
 		clerk.expect("GET /v1/deliveries/"+id+"/resend.csv?plain_words=1", 200, `"line 6, column taken: Not a date"`)
 		c.sendResults("period=2025-01&amends="+id, "R4,P4,2025-01-02\n")

@@ -70,6 +70,10 @@ var queryMeanings = map[string]parameterMeaning{
 		"rows that change their patient number were another patient's; it answers the error opt-out-unclear",
 		switchValues,
 	},
+	"approveDelivery mode": {
+		"whether a file that lacks its period's results is added to them, or replaces them",
+		[]string{"append", "replace"},
+	},
 	"at": {
 		text: "read the tables as of a catalog index, or of a time such as 2025-03-01T09:30:00Z",
 	},

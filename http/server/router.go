@@ -83,7 +83,7 @@ func unmatched(err error, r *http.Request) error {
 	return err
 }
 
-// isBelowTable reports whether the parts of a path are those of /v1/tables/TABLE/NAME, or of /v1/tables/TABLE/load/NAME.
+// isBelowTable reports whether a split path is /v1/tables/TABLE/NAME or /v1/tables/TABLE/load/NAME.
 func isBelowTable(parts []string) bool {
 	return len(parts) > 4 && parts[1] == "v1" && parts[2] == "tables" && (len(parts) == 5 || parts[4] == "load")
 }

@@ -60,8 +60,8 @@ func (c Choices) Propose(sample *infer.Sniffed) (*Blueprint, error) {
 
 	for heading := range strings.SplitSeq(c.Roles["tests"], "|") {
 		if column := b.Column(strings.TrimSpace(heading)); heading != "" && (column == nil || column.ReadAs != AsTest) {
-			return nil, errs.New(errs.Invalid, "bad-parameter", "%q is no column of a sample with a column for each test",
-				heading)
+			return nil, errs.New(errs.Invalid, "bad-parameter",
+				"%q is no column of a sample with a column for each test", heading)
 		}
 	}
 	var needed []string

@@ -90,7 +90,8 @@ func (g *detector) hasLostLineEnds(x record) bool {
 		return false
 	}
 	headings := newRecord(x.cells[:values])
-	return len(x.cells) >= manyCells || headings.familiarNames() >= 2 || slices.ContainsFunc(headings.cells, g.cfg.knows)
+	return len(x.cells) >= manyCells || headings.familiarNames() >= 2 ||
+		slices.ContainsFunc(headings.cells, g.cfg.knows)
 }
 
 func (g *detector) checkFirstRecord(first *csvscan.Record) error {

@@ -9,8 +9,8 @@ import (
 
 var (
 	// findingCell matches a folded result that is a word or a grade.
-	findingCell = regexp.MustCompile(`^([sirn]|sdd|ns|[-+±]+|\(?[1-4]?\+\)?|\+[1-4]|\+/-|nil|none|small|moderate|large|few|` +
-		`many|rare|occasional|clear|turbid|cloudy|hazy|straw|amber|(pale |light |dark )?yellow)$|` +
+	findingCell = regexp.MustCompile(`^([sirn]|sdd|ns|[-+±]+|\(?[1-4]?\+\)?|\+[1-4]|\+/-|nil|none|` +
+		`small|moderate|large|few|many|rare|occasional|clear|turbid|cloudy|hazy|straw|amber|(pale |light |dark )?yellow)$|` +
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab|weak(ly)? )?(neg|pos)($|\W|[ai]ti[vfe]|aty|yty)|` +
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab)?(detect|reacti|reakti|trace|spur|a[bu]sent|present|normal$|equivocal|` +
 		`indeterminate|nachweisbar|growth|suscept|sensi[bt]|interm[e]di|resist)|` +
@@ -117,8 +117,8 @@ func (a *Assignment) findOrganism() {
 	a.basis[Organism] = byWords
 }
 
-// preferSusceptibilities makes S, I and R the results of a culture, unless a heading plainly names another column. Every
-// antibiotic has those, while only some have a concentration. A sign then belongs to that concentration.
+// preferSusceptibilities makes S, I and R the results of a culture, unless a heading plainly names another column.
+// Every antibiotic has those, while only some have a concentration. A sign then belongs to the latter.
 func (a *Assignment) preferSusceptibilities() {
 	if a.holders[Organism] == nil {
 		return

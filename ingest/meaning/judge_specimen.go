@@ -15,8 +15,9 @@ var (
 	bloodCell = regexp.MustCompile(`^([ ,/_()+.-]|serum|ser|plasma?|blood|bld|whole|venous|edta|k[23]|li|lithium|` +
 		`heparin|citrate?|or|specimen|voll|blut|sang(re|ue)?|total|suero|siero|soro|bloed|blod|krew|surowica|osocze|` +
 		`сыворотка|плазма|кров[ьи]|венозная|ορος|αιμα|血清|血浆|血漿|全血|血液|静脉血)+$`)
-	specimenCell = regexp.MustCompile(`urin|orina|harn|mocz|^ur$|csf|liquor|spinal|^lcr$|stool|stuhl|fa?ec[ea]|selles|` +
-		`saliva|sputum|swab|abstrich|fluid|pleura|ascit|arteri|capill|kapill|моча|ликвор|ουρα|尿|髄液|脑脊液`)
+	specimenCell = regexp.MustCompile(`urin|orina|harn|mocz|^ur$|csf|liquor|spinal|^lcr$|stool|stuhl|fa?ec[ea]|` +
+		`selles|saliva|sputum|swab|abstrich|fluid|pleura|ascit|arteri|capill|kapill|` +
+		`моча|ликвор|ουρα|尿|髄液|脑脊液`)
 	loincCell = regexp.MustCompile(`^\d{1,6}-\d$`)
 )
 

@@ -17,8 +17,8 @@ const (
 var (
 	// unitText is stricter than unitCell, since brackets also hold "fasting", "HGB" and "serum/plasma". A load has
 	// replaced the slashes of a heading by underscores.
-	unitText = regexp.MustCompile(`(?i)^(?:` + unitAtom + `|(?:` + unitAtom + `|` + unitCount + `)?(?: ?feu)?(?: ?[/_] ?` +
-		unitBelow + `)+(?: \pL+)?)$`)
+	unitText = regexp.MustCompile(`(?i)^(?:` + unitAtom + `|(?:` + unitAtom + `|` + unitCount + `)?(?: ?feu)?` +
+		`(?: ?[/_] ?` + unitBelow + `)+(?: \pL+)?)$`)
 	bracketAtEnd = regexp.MustCompile(`^(.+?)\s*[(\[（]([^()（）]+)[)\]）]$`)
 	ratioAtEnd   = regexp.MustCompile(`^(.+?)(?:, *| +)([^\s,]*[/_]\S+)$`)
 )

@@ -97,7 +97,7 @@ func (c *column) holdsQuantities() bool {
 func (c *column) isAbbreviation() bool {
 	const maxLetters = 3
 	letters := c.words.Letters
-	isPlain := slices.Contains([]string{"id", "no", "nr", "n", "age", "sex", "zip", "row", "bed", "day", "dob"}, letters)
+	isPlain := slices.Contains(strings.Fields("id no nr n age sex zip row bed day dob"), letters)
 	return len(letters) <= maxLetters && !isPlain && !c.words.HasAny(word.ID|word.Contact|word.CivilNumber|word.Town)
 }
 
@@ -106,7 +106,8 @@ func (c *column) isAbbreviation() bool {
 func (c *column) mayNameRecord() bool {
 	const ofRecords = word.ID | word.Code | word.Visit | word.Order | word.Town | word.Contact | word.CivilNumber |
 		word.Sex | word.Ward | word.Birth | word.Patient | word.Person | word.Address
-	isAmount := c.words.HasAny(word.Numeral) && !c.words.HasAny(ofRecords&^word.ID) || amountHeading.MatchString(c.Heading)
+	isAmount := c.words.HasAny(word.Numeral) && !c.words.HasAny(ofRecords&^word.ID) ||
+		amountHeading.MatchString(c.Heading)
 	return c.words.HasAny(ofRecords) && !isAmount && !c.isAbbreviation()
 }
 

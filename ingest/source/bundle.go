@@ -13,7 +13,8 @@ import (
 )
 
 // bundleStart finds a Bundle by the first type of resource in an object, or by an entry if the keys are sorted.
-var bundleStart = regexp.MustCompile(`"resourceType"\s*:\s*"(\w+)"|"entry"\s*:\s*\[\s*\{\s*"(fullUrl|resource|request)"`)
+var bundleStart = regexp.MustCompile(`"resourceType"\s*:\s*"(\w+)"|` +
+	`"entry"\s*:\s*\[\s*\{\s*"(fullUrl|resource|request)"`)
 
 const byteOrderMark = "\ufeff"
 
@@ -120,8 +121,8 @@ func (b *Bundle) explain(err error) error {
 	syntax, isSyntax := errors.AsType[*jsontext.SyntacticError](err)
 	switch {
 	case b.input.N == 0:
-		return errs.New(errs.TooLarge, "bad-bundle", "an entry of the FHIR Bundle is larger than %d bytes", maxEntryBytes).
-			WithHint("export only the Observations")
+		return errs.New(errs.TooLarge, "bad-bundle", "an entry of the FHIR Bundle is larger than %d bytes",
+			maxEntryBytes).WithHint("export only the Observations")
 	case isSyntax:
 		return errs.New(errs.Invalid, "bad-bundle", "the FHIR Bundle is cut off or damaged near byte %d",
 			syntax.ByteOffset).WithHint("send the complete file, in UTF-8")

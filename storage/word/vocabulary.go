@@ -153,7 +153,7 @@ var wordsByConcept = map[Concepts]string{
 		"price cost marital smoking fasting pregnancy care nursing system instrument device panel group",
 }
 
-// otherScripts has words in Russian, Ukrainian, Greek, Chinese, Japanese, Korean, Arabic and Hebrew, as they are written.
+// otherScripts has words in Russian, Ukrainian, Greek, Chinese, Japanese, Korean, Arabic and Hebrew.
 var otherScripts = map[Concepts]string{
 	Nothing:      "检验 項目 项目 измерения μέτρησης",
 	Patient:      "пациент пациента пацієнт пацієнта ασθενής ασθενούς ασθενή 患者 病人 환자 المريض مريض מטופל",

@@ -10,7 +10,8 @@ import (
 var (
 	// findingCell matches a folded result that is a word or a grade.
 	findingCell = regexp.MustCompile(`^([sirn]|sdd|ns|[-+±]+|\(?[1-4]?\+\)?|\+[1-4]|\+/-|nil|none|` +
-		`small|moderate|large|few|many|rare|occasional|clear|turbid|cloudy|hazy|straw|amber|(pale |light |dark )?yellow)$|` +
+		`small|moderate|large|few|many|rare|occasional|clear|turbid|cloudy|hazy|` +
+		`straw|amber|(pale |light |dark )?yellow)$|` +
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab|weak(ly)? )?(neg|pos)($|\W|[ai]ti[vfe]|aty|yty)|` +
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab)?(detect|reacti|reakti|trace|spur|a[bu]sent|present|normal$|equivocal|` +
 		`indeterminate|nachweisbar|growth|suscept|sensi[bt]|interm[e]di|resist)|` +

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/finding"
+	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -91,6 +92,9 @@ func (c *conversion) columnsNeverSent(r *Receipt) []string {
 // findInRemarks makes findings of the warnings that were classified while the file was read. Some odd cells, whose text
 // is kept, only matter among the values and the times of results.
 func (c *conversion) findInRemarks(r *Receipt) {
+	if slices.Contains(c.ld.body.Warnings, unpack.NextPageWarning) {
+		r.Findings = append(r.Findings, finding.Finding{Kind: finding.HalfMonth, Text: unpack.NextPageWarning})
+	}
 	m, _ := measure.Of(c.ld.snapshot(), c.target.Table)
 	for _, text := range r.Warnings {
 		kind, isFinding := c.target.Kinds[text]

@@ -97,11 +97,14 @@ func (b *Body) extract(ctx context.Context, cfg *Config) error {
 				plural.Count(others, "other resource")))
 		}
 		if hasNextPage {
-			b.warn("the FHIR Bundle links to a next page; send all pages in one file, one after the other")
+			b.warn("%s", NextPageWarning)
 		}
 	}
 	return b.descend(bundle, func() {})
 }
+
+// NextPageWarning says that an upload has only the first part of a search's results.
+const NextPageWarning = "the FHIR Bundle links to a next page; send all pages in one file, one after the other"
 
 // readsMembersOfBundles reports whether the table or its mapping takes each Bundle as one row.
 func (c *Config) readsMembersOfBundles() bool {

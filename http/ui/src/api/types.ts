@@ -126,7 +126,7 @@ export interface Mapping {
   source: string;
   columns?: Record<string, string | null>;
   options?: Record<string, string>;
-  tests?: object;
+  tests?: Record<string, { code?: string; unit?: string }>;
 }
 
 export interface Delivery {

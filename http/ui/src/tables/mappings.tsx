@@ -6,6 +6,7 @@ import { ReadingFields } from "../send/preview";
 import { useList } from "../state/load";
 import { t } from "../text/en";
 import { sendText } from "../text/send";
+import { wide } from "../text/sources";
 import { tableText } from "../text/tables";
 import { Confirm, Edit, Input, Select, type Values } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
@@ -34,6 +35,16 @@ function SetMappings({ table }: { table: Table }) {
     mappings.reload();
   }
 
+  async function setTests(values: Values, version: Version<Mapping>) {
+    const { columns, options, tests = {} } = version.stored;
+    const changed = Object.entries(tests).map(([heading, test], i) => [
+      heading,
+      { ...test, code: values[`code${i}`], unit: values[`unit${i}`] },
+    ]);
+    await putSettings(version, { columns, options, tests: Object.fromEntries(changed) });
+    mappings.reload();
+  }
+
   async function setOptions(values: Values, version: Version<Mapping>) {
     const { columns, options, tests } = version.stored;
     const given = Object.entries({ ...options, ...values }).filter(([, value]) => value);
@@ -59,11 +70,24 @@ function SetMappings({ table }: { table: Table }) {
       }
       columns={[
         [t.deliveries.hospital, (m) => sourceLabel(m.source)],
-        [tableText.columns, (m) => <Renames columns={m.columns} />],
+        [tableText.columns, (m) => <Renames columns={m.columns} tests={m.tests} />],
         [tableText.fileFormat, (m) => Object.entries(m.options ?? {}).map((option) => <p>{option.join(": ")}</p>)],
       ]}
-      menu={({ source }) => (
+      menu={({ source, tests }) => (
         <>
+          {tests && (
+            <Edit<Mapping> verb={wide.edit} path={pathOf(source)} save={setTests}>
+              {({ tests = {} }) =>
+                Object.entries(tests).map(([heading, { code = heading, unit }], i) => (
+                  <fieldset class="row">
+                    <legend>{heading}</legend>
+                    <Input name={`code${i}`} label={wide.code} value={code} />
+                    <Input name={`unit${i}`} label={wide.unit} value={unit} />
+                  </fieldset>
+                ))
+              }
+            </Edit>
+          )}
           <Edit<Mapping> verb={tableText.setFormat} path={pathOf(source)} save={setOptions}>
             {({ options = {} }) => <ReadingFields values={options} />}
           </Edit>

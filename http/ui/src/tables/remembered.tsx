@@ -5,6 +5,7 @@ import { formatTime } from "../lib/format";
 import { useList } from "../state/load";
 import { t } from "../text/en";
 import { sendText } from "../text/send";
+import { wide } from "../text/sources";
 import { tableText } from "../text/tables";
 import { remembered as text } from "../text/months";
 import { Confirm } from "../widgets/form";
@@ -12,15 +13,20 @@ import { ListCard } from "../widgets/list";
 
 interface Remembered {
   source: string;
-  headers: { header: string[]; columns: Mapping["columns"]; tests?: object; by?: string; at: string }[];
+  headers: { header: string[]; columns: Mapping["columns"]; tests?: Mapping["tests"]; by?: string; at: string }[];
 }
 
-export const Renames = ({ columns = {} }: Pick<Mapping, "columns">) =>
-  Object.entries(columns).map(([from, to]) => (
+export function Renames({ columns = {}, tests = {} }: Pick<Mapping, "columns" | "tests">) {
+  const lines = [
+    ...Object.entries(columns).map(([from, to]) => [from, to ?? sendText.notNeeded]),
+    ...Object.entries(tests).map(([from, { code = from, unit }]) => [from, wide.test(code, unit)]),
+  ];
+  return lines.map(([from, to]) => (
     <p>
-      {from} → {to ?? sendText.notNeeded}
+      {from} → {to}
     </p>
   ));
+}
 
 /** What hospitals have confirmed for their own headings when they sent a file. */
 export function RememberedColumns({ table: { name } }: { table: Table }) {
@@ -34,8 +40,7 @@ export function RememberedColumns({ table: { name } }: { table: Table }) {
       columns={[
         [t.deliveries.hospital, (row) => hospitalLabel(row.source)],
         [text.headings, (row) => row.header.join(", ")],
-        [tableText.columns, (row) => <Renames columns={row.columns} />],
-        [text.tests, (row) => Object.keys(row.tests ?? {}).join(", ")],
+        [tableText.columns, (row) => <Renames columns={row.columns} tests={row.tests} />],
         [text.confirmed, (row) => [row.by, formatTime(row.at)].filter(Boolean).join(", ")],
       ]}
       actions={({ source }) => (

@@ -123,7 +123,6 @@ export const month = {
 };
 
 export const remembered = {
-  tests: "Tests",
   title: "Columns that hospitals have confirmed",
   none: "None yet. When a hospital confirms what its headings mean, its next file with the same headings is read alike.",
   headings: "Headings of the file",

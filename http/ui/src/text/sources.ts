@@ -16,6 +16,8 @@ export const sources = {
 
 export const wide = {
   aTest: "A test",
+  edit: "Change the tests",
+  test: (code: string, unit?: string) => `the test ${code}${unit ? ` in ${unit}` : ""}`,
   code: "Code of the test",
   unit: "Unit of the test",
 };

@@ -237,6 +237,8 @@ func (ld *load) explainMismatch(table *schema.Table, file *dialect.File, refusal
 		e.Detail += ", and its first line looks like a record"
 		e.Hint = "add a first line that names the columns, or declare header=0; if that line is the header, declare " +
 			"header=1"
+	} else if e.Code == errcode.NoColumn {
+		e.Detail += "\nits headings are: " + naming.Abridge(file.Headings)
 	}
 	if other := ld.betterTable(file); other != nil {
 		e.Detail += fmt.Sprintf("\nnote: the file fits table %q as it is; check that %q is the table you meant",

@@ -109,10 +109,11 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 }
 
 // canWait reports whether findings hold the file. A held correction would leave its lines open, so that a second one
-// could double them. A list of opt-outs must hide its patients at once.
+// could double them. A list of people must hide its patients at once.
 func (c *conversion) canWait() bool {
 	req := c.ld.req
-	return req.Amends.IsZero() && c.ld.heals == nil && !c.target.Table.OptOutList && req.consume == nil
+	return req.Amends.IsZero() && c.ld.heals == nil && !c.target.Table.OptOutList && c.list == nil &&
+		req.consume == nil
 }
 
 // reasonToHold sorts the findings of a receipt, the most harmful first, and sums them up. More people see the reason

@@ -103,6 +103,10 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
+	if l.lacksPeriod(ctx, req) {
+		ld.notes = append(ld.notes, "the file names no period, so it counts as no month's delivery; revert it, and "+
+			"send it with period=")
+	}
 	if req.part != nil {
 		ld.body = req.part.survey.ld.body
 	} else if ld.body, err = ld.unpack(ctx); err != nil {

@@ -78,7 +78,10 @@ func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 		}
 	}
 	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" && !c.recognizesResults() {
-		c.target.Find(finding.DoubledMonth, overlap)
+		c.target.Warnings = append(c.target.Warnings, overlap)
+		if !req.Force {
+			c.target.Classify(finding.DoubledMonth, overlap)
+		}
 	}
 	if req.named() || req.Mode == ModeAppend || c.recognizesResults() || snap.Totals(table.ID).Rows == 0 {
 		return err

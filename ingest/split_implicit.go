@@ -7,14 +7,21 @@ import (
 
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// takesMonthsFromDates reports whether a hospital's file names no period, although its table is filled period by
-// period. As one delivery it would count for no month, and the next month's file would replace it.
+// takesMonthsFromDates reports whether a file lacks its period, and its table has a column that can tell it.
 func (l *Loader) takesMonthsFromDates(ctx context.Context, req *Request) bool {
+	t, exists := l.cfg.Catalog.Snapshot().Table(req.Table)
+	return exists && l.lacksPeriod(ctx, req) && len(slots.DatingColumns(t, make([]int, len(t.Columns)))) > 0
+}
+
+// lacksPeriod reports whether a hospital's file names no period, although its table is filled period by period. As one
+// delivery it counts for no month.
+func (l *Loader) lacksPeriod(ctx context.Context, req *Request) bool {
 	if req.Source == "" || req.Period != "" || !req.Amends.IsZero() || req.part != nil || req.consume != nil {
 		return false
 	}

@@ -29,8 +29,12 @@ func (s site) list(entries ...sources.Source) {
 }
 
 func (s site) deliverMonth(source, month string, rows int) *ingest.Receipt {
+	return s.deliver("results", source, month, monthOfResults(source, month, rows))
+}
+
+func monthOfResults(source, month string, rows int) string {
 	row := fmt.Sprintf("%s,%s-15,%[2]s-15 10:00:00,1950-06-01,1\n", source, month)
-	return s.deliver("results", source, month, "site,taken,taken_at,born,value\n"+strings.Repeat(row, rows))
+	return "site,taken,taken_at,born,value\n" + strings.Repeat(row, rows)
 }
 
 // withGaps adds a table of which H2 has not delivered February, and H3 neither February nor March.
@@ -150,7 +154,7 @@ func TestIncompleteFollowsTheCatalog(t *testing.T) {
 	before := s.node.Catalog().Snapshot().Index()
 
 	s.putDocument("results", "checks", `{"rows_change":0.5}`)
-	held := s.deliverMonth("H2", "2025-02", 500)
+	held := s.offer("results", "H2", "2025-02", monthOfResults("H2", "2025-02", 500))
 	s.expectGaps(h2, "H2 (2025-02 held)")
 	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root", txn.Choices{})
 	s.must(err)

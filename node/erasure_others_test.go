@@ -35,7 +35,7 @@ func TestApprovalsAndRevertsGoOnDuringAnErasure(t *testing.T) {
 	s.sql("ALTER TABLE labs SET SUBJECT (patient)")
 	change := s.sql("DELETE FROM labs WHERE test = 'GLU' AND patient = 'P1'")
 	s.putDocument("labs", "checks", `{"rows_change":0.5}`)
-	held := s.deliver("labs", "H2", "2025-02", labColumns+"P1,K,1\nP5,K,2\nP6,K,3\n")
+	held := s.offer("labs", "H2", "2025-02", labColumns+"P1,K,1\nP5,K,2\nP6,K,3\n")
 
 	running := s.startErasure("P1")
 	_, err := s.node.Loader().Approve(s.ctx, held.DeliveryID, "root", txn.Choices{})
@@ -50,7 +50,7 @@ func TestApprovalsAndRevertsGoOnDuringAnErasure(t *testing.T) {
 func TestErasureReportsHeldRowsWithoutASource(t *testing.T) {
 	s := openSite(t, nil).withLabs()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
-	if r := s.deliver("labs", "", "", "patient,test\nP1,K\n,K\n"); r.HeldFor == "" {
+	if r := s.offer("labs", "", "", "patient,test\nP1,K\n,K\n"); r.HeldFor == "" {
 		t.Fatal("the file is not held")
 	}
 	s.expectBeyondReach(s.erase("P1@H1"), "rows without a source", "labs (1 row)")

@@ -84,11 +84,11 @@ func TestMixUpLiftsNoOptOutOfAWholeNumber(t *testing.T) {
 func TestMixUpOfAFileIsRemembered(t *testing.T) {
 	s := openQuietSite(t, nil).withWishes(wishKeys["key"])
 	declared := txn.Choices{MixUp: true, ApproveReused: true}
-	held := s.deliver("labs", "H1", "2025-02", wishColumns+"R1,P7,1\n")
+	held := s.offer("labs", "H1", "2025-02", wishColumns+"R1,P7,1\n")
 	_, err := s.node.Loader().Approve(s.as("sam").ctx, held.DeliveryID, "sam", declared)
 	s.must(err)
 
-	wrong := s.deliver("labs", "H1", "2025-03", wishColumns+"R4,P8,4\n")
+	wrong := s.offer("labs", "H1", "2025-03", wishColumns+"R4,P8,4\n")
 	s.must(s.approveHeld(wrong))
 	_, err = s.node.Loader().Revert(s.as("sam").ctx, wrong.DeliveryID, declared)
 	s.must(err)
@@ -146,7 +146,7 @@ func TestResentResultMergesNobody(t *testing.T) {
 func TestResultThatComesBackMergesNobody(t *testing.T) {
 	s := openQuietSite(t, nil).withWishes(wishKeys["key"])
 	s.sql("UPDATE labs SET patient = 'P9' WHERE id = 'R3'", "UPDATE labs SET patient = 'P8' WHERE id = 'R2'")
-	s.must(s.approveHeld(s.deliver("labs", "H1", "2025-02", wishColumns+"R2,P2,7\n")))
+	s.must(s.approveHeld(s.offer("labs", "H1", "2025-02", wishColumns+"R2,P2,7\n")))
 	s.expectListedWith("P9", "P9")
 }
 

@@ -16,7 +16,7 @@ import (
 // keepFile sends a file whose first heading is only a guess for the patient.
 func (s site) keepFile(period, lines string) *ingest.Receipt {
 	s.Helper()
-	r := s.deliver("labs", "H7", period, "Karte,Nachname,test,value\n"+lines)
+	r := s.offer("labs", "H7", period, "Karte,Nachname,test,value\n"+lines)
 	if r.Question == nil {
 		s.Fatalf("the file is not kept: %+v", r)
 	}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/certs"
 	"github.com/assaydb/assay/node/config"
@@ -107,7 +109,20 @@ func (s site) eventually(what string, holds func() bool) {
 	}
 }
 
+// deliver loads a file so that it counts, however odd it is beside the earlier ones.
 func (s site) deliver(table, source, period, csv string) *ingest.Receipt {
+	s.Helper()
+	r := s.offer(table, source, period, csv)
+	if r.State != receipt.StateHeld {
+		return r
+	}
+	r, err := s.node.Loader().Approve(s.ctx, r.DeliveryID, "steward", txn.Choices{})
+	s.must(err)
+	return r
+}
+
+// offer loads a file, which a finding may hold.
+func (s site) offer(table, source, period, csv string) *ingest.Receipt {
 	s.Helper()
 	req := &ingest.Request{Table: table, Source: source, Period: period, Force: true, Body: strings.NewReader(csv)}
 	if source != "" || period != "" {

@@ -146,10 +146,10 @@ func TestWishFollowsAnApprovedCorrection(t *testing.T) {
 	s := openSite(t, nil).withWishes(wishKeys["key"])
 	ana, sam := s.as("ana"), s.as("sam")
 	s.sql("INSERT INTO opt_outs VALUES ('H1', 'P2'), ('', 'P3')")
-	s.must(sam.approveHeld(s.deliver("labs", "H1", "2025-02", wishColumns+"R4,P8,4\n")))
+	s.must(sam.approveHeld(s.offer("labs", "H1", "2025-02", wishColumns+"R4,P8,4\n")))
 	ana.expectValues("labs", "1 5")
 
-	some := s.deliver("labs", "H1", "2025-03", wishColumns+"R2,P7,2\n")
+	some := s.offer("labs", "H1", "2025-03", wishColumns+"R2,P7,2\n")
 	s.expectCode(sam.approveHeld(some), "opt-out-unclear")
 	_, err := s.node.Loader().Approve(sam.ctx, some.DeliveryID, "sam", txn.Choices{MixUp: true})
 	s.must(err)
@@ -208,7 +208,7 @@ func TestWishErasesVersionsUnderEarlierNumbers(t *testing.T) {
 func TestWishErasesCorrectedResults(t *testing.T) {
 	s := openSite(t, nil).withWishes(wishKeys["key"])
 	past := s.asOfNow()
-	s.must(s.approveHeld(s.deliver("labs", "H1", "2025-02", wishColumns+"R2,P9,2\nR4,P8,4\n")))
+	s.must(s.approveHeld(s.offer("labs", "H1", "2025-02", wishColumns+"R2,P9,2\nR4,P8,4\n")))
 	s.erase("P9@H1")
 	s.expectNoVersions("R2")
 	s.erase("P3@H1") // R4 has left this patient, and stays
@@ -222,7 +222,7 @@ func TestWishHoldsACorrectionToAnErasedPatient(t *testing.T) {
 	s := openSite(t, nil).withWishes(wishKeys["key"])
 	s.erase("P8@H1")
 	const file = wishColumns + "R4,P8,4\nR6,P1,6\nR7,P8,7\n"
-	held := s.deliver("labs", "H1", "2025-02", file)
+	held := s.offer("labs", "H1", "2025-02", file)
 	if held.Accepted != 1 || held.Excluded != 2 || !strings.Contains(held.HeldFor, "1 result of another patient") {
 		t.Errorf("the receipt is %+v", held)
 	}
@@ -471,7 +471,7 @@ func TestOptOutUnderTheOldNumberFollowsAMerge(t *testing.T) {
 		s.as("ana").expectValues("labs", "3 5 6 7 8")
 
 		if key == "key" {
-			s.must(s.approveHeld(s.deliver("labs", "H2", "2025-02", wishColumns+"R2,P9,5\n")))
+			s.must(s.approveHeld(s.offer("labs", "H2", "2025-02", wishColumns+"R2,P9,5\n")))
 			s.deliver("opt_outs", "", "2025-02", "source,patient\nH2,P2\n")
 			s.as("ana").expectValues("labs", "3 6 7 8")
 		}

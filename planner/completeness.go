@@ -280,8 +280,8 @@ func (s *execution) namedSources(t *schema.Table) func(source string) bool {
 	}
 }
 
-// warnOfGaps says which expected or held deliveries a query lacks. That changes with the clock and with files that are only
-// held, so like warnOfLag it must run for a cached result too.
+// warnOfGaps says which expected or held deliveries a query lacks. That changes with the clock and with files that are
+// only held, so like warnOfLag it must run for a cached result too.
 func (s *execution) warnOfGaps() {
 	if s.footprint.read.isQuery {
 		s.warnOfMissingDeliveries()

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/remote/remotetest"
@@ -131,6 +132,9 @@ func (a *Assay) Create(ctx context.Context, t Table) error {
 		}
 		req.Options.Filler, req.Options.HeaderRows, req.Options.Trailer = "keep", "1", "0" // every line is a row
 		receipt, err := a.Node.Loader().Load(ctx, req)
+		if err == nil && receipt.HeldFor != "" { // generated rows may look doubtful
+			_, err = a.Node.Loader().Approve(ctx, receipt.DeliveryID, "bench", txn.Choices{})
+		}
 		if err != nil {
 			return err
 		}

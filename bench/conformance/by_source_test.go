@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/node/remote/remotetest"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
@@ -60,7 +61,7 @@ func (h hospitals) load(table, scope string, rows ...int) {
 		}
 		req := &ingest.Request{Table: table, Source: fmt.Sprint("H", i/2), Period: fmt.Sprint("2025-0", 1+i%2)}
 		req.Body = strings.NewReader(string(csv))
-		if _, err := h.one.Node.Loader().Load(h.Context(), req); err != nil && rows[i/2] > 0 {
+		if _, err := ingesttest.LoadApproved(h.Context(), h.one.Node.Loader(), req); err != nil && rows[i/2] > 0 {
 			h.Fatal(err)
 		}
 	}

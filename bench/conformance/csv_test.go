@@ -237,6 +237,7 @@ func throughAssay(t *testing.T, a *conformance.Assay, s *csvCase) [][]*string {
 	table := fmt.Sprintf("s%d", s.seed)
 	r, err := a.Node.Loader().Load(t.Context(), &ingest.Request{
 		Table: table, Body: bytes.NewReader(s.bytes()), Options: s.options(),
+		Force: true, // a random line may look like a total
 	})
 	if err != nil {
 		t.Errorf("seed %d: %v", s.seed, err)

@@ -248,7 +248,7 @@ func (p *sizedPlatform) stream(ctx context.Context, table string, slot url.Value
 			p.sentFiles++
 			p.sentRows += receipt.Accepted
 		}
-		return nil
+		return c.ApproveIfHeld(ctx, receipt)
 	})
 }
 

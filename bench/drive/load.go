@@ -194,7 +194,8 @@ func (l *loader) send(
 	}
 
 	hash := sha256.New()
-	r, err := l.cluster.nodes[l.cluster.nextNode()].client.Load(ctx, client.Upload{
+	c := l.cluster.nodes[l.cluster.nextNode()].client
+	r, err := c.Load(ctx, client.Upload{
 		Table:  l.cluster.qualified(table),
 		Name:   strings.ReplaceAll(slot.Get("source")+"-"+slot.Get("period"), "/", "-") + ".csv",
 		Values: slot,
@@ -206,6 +207,9 @@ func (l *loader) send(
 		},
 		Retrying: func(err error, wait time.Duration) { l.cfg.Logf("%s: %v; trying again in %s", name, err, wait) },
 	})
+	if err == nil {
+		err = c.ApproveIfHeld(ctx, r)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("load %s: %w", name, err)
 	}

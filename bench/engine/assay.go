@@ -142,7 +142,7 @@ func Upload(ctx context.Context, c *client.Client, table, file string, options u
 	if r.Rejected != 0 {
 		return fmt.Errorf("load %s: %d of %d rows rejected", file, r.Rejected, r.RecordsIn)
 	}
-	return nil
+	return c.ApproveIfHeld(ctx, r)
 }
 
 // Compact compacts the tables and waits for completion.

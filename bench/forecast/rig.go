@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/bench/datagen"
 	"github.com/assaydb/assay/bench/scale"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
@@ -124,6 +125,9 @@ func (r *rig) send(ctx context.Context, table, source, period string, write func
 	go func() { out.CloseWithError(write(out)) }()
 	defer in.CloseWithError(nil)
 	receipt, err := r.node.Loader().Load(ctx, &ingest.Request{Table: table, Source: source, Period: period, Body: in})
+	if err == nil && receipt.HeldFor != "" { // generated rows may look doubtful
+		_, err = r.node.Loader().Approve(ctx, receipt.DeliveryID, "bench", txn.Choices{})
+	}
 	if err != nil {
 		return fmt.Errorf("load %s %s/%s: %w", table, source, period, err)
 	}

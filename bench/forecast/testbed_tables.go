@@ -131,7 +131,7 @@ func (t *testbed) upload(
 			return fmt.Errorf("load %s: %w", table, err)
 		}
 		sent = float64(receipt.BytesIn)
-		return nil
+		return c.ApproveIfHeld(ctx, receipt)
 	})
 	return sent
 }

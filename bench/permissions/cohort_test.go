@@ -29,7 +29,7 @@ func TestShortcutsKeepACohortsAnswers(t *testing.T) {
 				}
 				fmt.Fprintf(&csv, format+",%d,%d\n", patient, n, rng.IntN(12))
 			}
-			slot := fmt.Sprintf("period=2025-0%d&source=H%d", i+1, i/2)
+			slot := fmt.Sprintf("period=2025-0%d&source=H%d&approve", i+1, i/2)
 			if _, err := db.send(db.as("token"), "r", slot, csv.String()); err != nil {
 				t.Fatal(err)
 			}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
@@ -72,7 +73,7 @@ func TestStorageQuotaUnderConcurrentLoads(t *testing.T) {
 		wg.Go(func() {
 			body := strings.NewReader(fmt.Sprintf("n\n%d\n0\n", i))
 			req := &ingest.Request{Table: "study.t", Source: fmt.Sprint("H", i), Period: "first", Body: body}
-			if _, err := db.node.Loader().Load(db.as("token"), req); err != nil {
+			if _, err := ingesttest.LoadApproved(db.as("token"), db.node.Loader(), req); err != nil {
 				wantErrorCode(t, err, catalog.CodeOverQuota)
 			} else {
 				loaded.Add(1)

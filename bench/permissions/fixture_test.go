@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/attach"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
@@ -86,7 +87,7 @@ func (db *database) attach(table string) {
 func (db *database) load(table, source, csv string) {
 	db.t.Helper()
 	req := &ingest.Request{Table: table, Source: source, Period: "first", Body: strings.NewReader(csv)}
-	if _, err := db.node.Loader().Load(db.as("token"), req); err != nil {
+	if _, err := ingesttest.LoadApproved(db.as("token"), db.node.Loader(), req); err != nil {
 		db.t.Fatal(err)
 	}
 }

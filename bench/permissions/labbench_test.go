@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/bench/datagen"
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -99,7 +100,7 @@ func BenchmarkKey(b *testing.B) {
 	r, w := io.Pipe()
 	go func() { w.CloseWithError(set.WriteSingle(b.Context(), w, 2, func(int64, int64) {})) }()
 	again := &ingest.Request{Table: "labs", Period: "2025", Force: true, Body: r}
-	if _, err := keyed.node.Loader().Load(keyed.as("token"), again); err != nil {
+	if _, err := ingesttest.LoadApproved(keyed.as("token"), keyed.node.Loader(), again); err != nil {
 		b.Fatal(err)
 	}
 
@@ -133,7 +134,7 @@ func openLabBench(b *testing.B) *database {
 		db.must(fmt.Sprintf("CREATE TABLE %s (%s) ORDER BY (%s)", t.Name, columns, strings.Join(t.OrderBy, ", ")))
 		r, w := io.Pipe()
 		go func() { w.CloseWithError(writers[t.Name](w)) }()
-		if _, err := db.node.Loader().Load(db.as("token"), &ingest.Request{Table: t.Name, Body: r}); err != nil {
+		if _, err := ingesttest.LoadApproved(db.as("token"), db.node.Loader(), &ingest.Request{Table: t.Name, Body: r}); err != nil {
 			b.Fatal(err)
 		}
 	}

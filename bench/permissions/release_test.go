@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
@@ -35,7 +36,7 @@ func (db *database) deliver(source, period string, patients int, csv string) {
 	}
 	body := strings.NewReader("patient,test,value\n" + csv)
 	req := &ingest.Request{Table: "labs", Source: source, Period: period, Body: body}
-	if _, err := db.node.Loader().Load(db.as("token"), req); err != nil {
+	if _, err := ingesttest.LoadApproved(db.as("token"), db.node.Loader(), req); err != nil {
 		db.t.Fatal(err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/erasure"
 )
@@ -91,6 +92,9 @@ func (db *database) send(ctx context.Context, table, options, csv string) (strin
 		req.Mode = ingest.ModeReplace
 	}
 	r, err := db.node.Loader().Load(ctx, req)
+	if err == nil && r.HeldFor != "" && o.Has("approve") {
+		r, err = db.node.Loader().Approve(ctx, r.DeliveryID, "steward", txn.Choices{})
+	}
 	if err != nil || r.List == nil {
 		return "", err
 	}

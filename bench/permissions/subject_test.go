@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/tables"
@@ -31,7 +32,7 @@ func TestSubjectSurvivesLoadsAndRetypes(t *testing.T) {
 		t.Fatal(err)
 	}
 	load := &ingest.Request{Table: "later", Template: "visits", Body: strings.NewReader("patient,n,more\nA,1,a\n")}
-	if _, err := db.node.Loader().Load(db.as("token"), load); err != nil {
+	if _, err := ingesttest.LoadApproved(db.as("token"), db.node.Loader(), load); err != nil {
 		t.Fatal(err)
 	}
 

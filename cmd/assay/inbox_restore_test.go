@@ -153,7 +153,7 @@ func TestInboxWaitsAfterABackup(t *testing.T) {
 	}
 }
 
-func TestInboxLoadsAHeldFileAgain(t *testing.T) {
+func TestInboxKeepsAHeldFileThroughARestore(t *testing.T) {
 	t.Parallel()
 	s := newInboxSite(t)
 	s.drop(0)
@@ -161,10 +161,9 @@ func TestInboxLoadsAHeldFileAgain(t *testing.T) {
 	s.must(`PUT /v1/tables/dropped_off/checks {"rows_change":0.1}`)
 	dropSample(t, s.data, "H0/2025-02.csv", "n\n"+strings.Repeat("1\n", 500))
 	s.want(`"loaded":2`, 1)
-	s.shutDown() // the mirror takes no held delivery
+	s.shutDown()
 
-	data, report := s.restore()
-	mentions(t, report, "1 file: H0/2025-02.csv")
+	data, _ := s.restore()
 	s.sampleNode = s.serve(data)
 	s.want(`"loaded":2`, 1)
 	s.must("POST /v1/deliveries/" + s.sampleObject("H0/2025-02.csv").Delivery.String() + "/approve")

@@ -168,3 +168,11 @@ func lengthOf(body io.Reader) int64 {
 func retryBackoff() loop.Backoff { return loop.Backoff{Min: time.Second, Max: maxPause} }
 
 func pollBackoff() loop.Backoff { return loop.Backoff{Min: 50 * time.Millisecond, Max: time.Second} }
+
+// ApproveIfHeld lets the rows of a load count, even if a finding has held them. The caller needs the right APPROVE.
+func (c *Client) ApproveIfHeld(ctx context.Context, r *Receipt) error {
+	if r.State != "held" || r.Rehearsal {
+		return nil
+	}
+	return c.Call(ctx, http.MethodPost, "/v1/deliveries/"+r.DeliveryID+"/approve", nil, &Receipt{})
+}

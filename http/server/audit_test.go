@@ -64,7 +64,7 @@ func TestAuditCoversRoutes(t *testing.T) {
 		"('h2', 'get rejects csv', 'started') AND table_reads IS NULL",
 		"('h1', 'load', 'ok') AND sources = 'H1' AND detail LIKE 'widened crp from % to DECIMAL%'",
 		"('h1', 'get rejects csv', 'ok') AND sources = 'H1' AND column_names = 'labs.(rejects)'",
-		"('tester', 'checks changed', 'ok') AND rule_before NOT LIKE '%hold%' AND rule_after LIKE '%hold%'",
+		"('tester', 'checks changed', 'ok') AND rule_after LIKE '%rows_change%'",
 		"('h1', 'get rejects csv', 'ok') AND bytes > 0 AND delivery_ids = '" + delivery + "'",
 		"('h2', 'get rejects csv', 'refused') AND address = '127.0.0.1' AND policy_version > 0",
 		"('h1', 'select', 'ok') AND object LIKE '%" + query + "%' AND delivery_ids LIKE '%" + delivery + "%'",

@@ -191,7 +191,7 @@ func TestAuditOfManyHospitalsDecodesNothing(t *testing.T) {
 	const hospitals = 70
 	c := newPlatformOfResults(t)
 	for i := range hospitals {
-		c.administer(monthOfResults(fmt.Sprintf("X%02d", i), 1))
+		c.administer(strings.Replace(monthOfResults(fmt.Sprintf("X%02d", i), 1), "?", "?force=1&", 1)) // all are alike
 	}
 
 	expect := func(condition string, want int) {

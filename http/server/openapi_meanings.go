@@ -37,7 +37,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"ref_low_column":         {text: "the heading of the lower reference limit; empty if there is none"},
 	"ref_high_column":        {text: "the heading of the upper reference limit; empty if there is none"},
 	"specimen_column":        {text: "the heading of the specimen that divides the tests; empty if there is none"},
-	"tests_column":           {text: "in a sample with a column for each test, further such headings, with | between them"},
+	"tests_column":           {text: "in a wide file, further headings that are tests, with | between them"},
 	"keep":                   {text: "headings to keep even if they could identify a patient, separated by commas"},
 	"omit":                   {text: "headings to leave out of the table, separated by commas"},
 	"withdrawn_when":         {text: "the statuses that withdraw a result, as COLUMN=VALUE,VALUE"},

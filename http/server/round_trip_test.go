@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -53,7 +54,13 @@ func TestDownloadIsNotReadInTheSourcesNotation(t *testing.T) {
 	for _, format := range []string{"csv", "tsv", "ndjson", "parquet", "xlsx"} {
 		load, query := "/v1/tables/t_"+format+"/load?source=a&period=2025-01", "SELECT * FROM t_"+format+" ORDER BY id"
 		s.send(t, "PUT", load, "id;tsh\nA;4,5\nB;3,875\nC;61,75\n").mustMatch(t, 201, "")
-		s.send(t, "PUT", load, s.send(t, "POST", "/v1/sql?format="+format, query).body).mustMatch(t, 201, "")
+		// In text, 4.500 could be a thousand times as much in this source's notation, so a steward confirms it.
+		if r := s.send(t, "PUT", load, s.send(t, "POST", "/v1/sql?format="+format, query).body); r.status == 202 {
+			id := regexp.MustCompile(`"delivery_id":"([^"]+)`).FindStringSubmatch(r.body)[1]
+			s.send(t, "POST", "/v1/deliveries/"+id+"/approve", "").mustMatch(t, 200, "")
+		} else {
+			r.mustMatch(t, 201, "")
+		}
 		got := strings.Join(strings.Fields(s.send(t, "POST", "/v1/sql?format=csv", query).body), " ")
 		if got != "id,tsh A,4.500 B,3.875 C,61.750" {
 			t.Errorf("%s: %s", format, got)

@@ -92,8 +92,8 @@ func (b *Bundle) advance() error {
 	case name == "link":
 		var links []struct{ Relation string }
 		value, err := d.ReadValue()
-		_ = json.Unmarshal(value, &links) // links of another shape name no page
-		b.hasNextPage = slices.Contains(links, struct{ Relation string }{"next"})
+		isList := json.Unmarshal(value, &links) == nil // links of another shape name no page
+		b.hasNextPage = isList && slices.Contains(links, struct{ Relation string }{"next"})
 		return err
 	}
 	return d.SkipValue()

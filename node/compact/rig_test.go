@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/planner"
@@ -141,7 +142,7 @@ func lines(seed, rows int) string {
 
 func (r *rig) load(source, period string, seed, rows int) *ingest.Receipt {
 	r.t.Helper()
-	rec, err := r.loader.Load(context.Background(), &ingest.Request{
+	rec, err := ingesttest.LoadApproved(context.Background(), r.loader, &ingest.Request{
 		Table: "labs", Source: source, Period: period, Body: strings.NewReader(lines(seed, rows)),
 	})
 	if err != nil {

@@ -229,7 +229,10 @@ func TestErasureFollowsCopies(t *testing.T) {
 func TestErasureReportsWhatItCannotAttribute(t *testing.T) {
 	s := openSite(t, nil)
 	s.deliver("labs", "H1", "2025-01", labColumns+"555,K,1\nP2,K,2\nP2,555,\x00\n")
-	s.deliver("labs", "H1", "2025-02", "ward,test,value\nW5,K,3\n")
+	if r := s.offer("labs", "H1", "2025-02", "ward,test,value\nW5,K,3\n"); r.Question == nil {
+		t.Errorf("a ward is taken for the patient without a question: %v", r.Mapping)
+	}
+	s.deliver("labs", "H1", "2025-03", "test,value\nK,3\n")
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE", "ALTER TABLE labs RENAME COLUMN patient TO who",
 		"CREATE REFERENCE TABLE optout (patient TEXT) SUBJECT (patient)", "INSERT INTO optout VALUES ('555')")
 

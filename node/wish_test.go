@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/ingesttest"
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/rewrite"
@@ -373,7 +374,7 @@ func TestRevertRestoresACorrection(t *testing.T) {
 		load := func(period, lines string) *ingest.Receipt {
 			req := &ingest.Request{Table: "labs", Source: "H3", Period: period, Body: strings.NewReader(wishColumns + lines)}
 			req.Mode, req.Options.PeriodColumn = ingest.ModeReplace, periodColumn
-			r, err := s.node.Loader().Load(s.ctx, req)
+			r, err := ingesttest.LoadApproved(s.ctx, s.node.Loader(), req)
 			s.must(err)
 			return r
 		}

@@ -374,10 +374,13 @@ func (f *fitter) conclude() *Fit {
 	_, hasMeasure := measure.Of(f.Snapshot, f.Table)
 	fit.Applies = has(byJudge) || isWide || hasMeasure && refusesOthers && (has(byName) || has(byPerson))
 
-	// A column that is added to a table with tests would be repeated on each result of its line.
+	// A column that is added to a table with tests would be repeated on each result of its line. And another
+	// hospital's export must not bring patients' names into a table that has none, even if the table takes new columns.
 	var leftOut []*field
+	isRenamed := has(byJudge)
 	for _, c := range f.fields {
-		if c.basis == undecided && (refusesOthers || isWide || f.Table.Column(c.Heading) >= 0) {
+		identifies := isRenamed && c.judged >= 0 && f.plan.Columns[c.judged].Identifies != ""
+		if c.basis == undecided && (refusesOthers || isWide || identifies || f.Table.Column(c.Heading) >= 0) {
 			c.basis = byPerson
 			leftOut, fit.LeftOut = append(leftOut, c), append(fit.LeftOut, c.spelled)
 		}

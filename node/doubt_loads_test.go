@@ -60,8 +60,9 @@ func TestRememberedProbesFollowEveryChange(t *testing.T) {
 				if at := rng.IntN(3 * len(rest)); at < len(rest) {
 					row = rest[at]
 				}
+				id := rng.IntN(2) // a result keeps its patient, or a revert would be refused
 				csv := fmt.Sprintf("%s%d,P%d,%s\n%d,P9,GLU,2025-01-02,%d,mmol/L\n",
-					mappedResults, rng.IntN(2), rng.IntN(3), row, 100+step, step)
+					mappedResults, id, id, row, 100+step, step)
 				latest = l.deliver("labs", fmt.Sprint("H", rng.IntN(2)), fmt.Sprint("2025-0", 1+rng.IntN(2)), csv).DeliveryID
 			} else {
 				_, err := l.node.Loader().Revert(l.ctx, latest, txn.Choices{})

@@ -34,7 +34,8 @@ func (a *Assignment) Wideness() Wideness {
 	time, patient := a.holders[Time], a.holders[Patient]
 	isEnough := len(tests) >= 4 && patient != nil || len(tests) >= 2 && time != nil ||
 		len(tests) == 1 && time != nil && patient != nil && a.holders[Test] == nil && !a.mayHaveTest(tests[0])
-	if !isEnough || a.isLong(tests) {
+	// Under headings such as c1, c2 and c3, a few columns of results are as likely the parts of one result.
+	if !isEnough || len(tests) < 4 && a.hasNumberedHeadings() || a.isLong(tests) {
 		return NotWide
 	}
 
@@ -51,6 +52,12 @@ func (a *Assignment) Wideness() Wideness {
 		return ProbablyWide
 	}
 	return PerhapsWide
+}
+
+// hasNumberedHeadings reports whether the headings differ only in their digits.
+func (a *Assignment) hasNumberedHeadings() bool {
+	stem := func(c *column) string { return strings.TrimRight(c.Heading, "0123456789") }
+	return !slices.ContainsFunc(a.columns, func(c *column) bool { return stem(c) != stem(a.columns[0]) })
 }
 
 // mayHaveTest reports whether some column could name the tests of the results in another.

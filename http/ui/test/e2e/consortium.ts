@@ -83,7 +83,9 @@ story(
     await api("PUT", "/tables/panel/expectations", { all_sources: true, periods, due_day: 10 });
     await forAll((code) => deliver(code, silent.includes(code) ? 14 : code === "H003" ? 13 : 2));
     await deliver("H001", 4);
-    await deliver("H001", 3, 300);
+    await api("PUT", "/tables/panel/checks", { rows_change: 0.5 });
+    const unusual = await (await deliver("H001", 3, 300)).json();
+    await api("POST", `/deliveries/${unusual.delivery_id}/approve`);
     await p.page.reload();
 
     await p.choose("Table", "panel");

@@ -25,6 +25,7 @@ story("a steward finds a change of unit, and makes the results comparable", "ste
   const receipt = await (await deliver(3, 2, "mmol/L", 1 / 18)).json();
   await p.open(`receipt?id=${receipt.delivery_id}`);
   await p.see('"GLU" has the unit "mmol/L"');
+  await api("POST", `/deliveries/${receipt.delivery_id}/approve`);
 
   await p.open("tests?table=chemistry");
   await p.see("This test arrives in 2 units");

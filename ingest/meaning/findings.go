@@ -14,10 +14,11 @@ var (
 		`straw|amber|(pale |light |dark )?yellow)$|` +
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab|weak(ly)? )?(neg|pos)($|\W|[ai]ti[vfe]|aty|yty)|` +
 		`^(not[ _]?|non[ -]?|un|nicht |no |ab)?(detect|reacti|reakti|trace|spur|a[bu]sent|present|normal$|equivocal|` +
-		`indeterminate|nachweisbar|growth|suscept|sensi[bt]|interm[e]di|resist)|` +
+		`indeterminate|nachweisbar|growth|suscept|sensi[bt]|interm[e]di|resist)|` + //nolint:misspell // stems
 		`^(отриц|полож|не обнаруж|обнаруж|следы|чувств|устойч|резист|αρνητ|θετικ|[阴阳陰陽]性|敏感|耐药|中介|耐性|感性)`)
 	organismCell = regexp.MustCompile(`(?i)coli\b|aureus|cocc(us|i)|klebsiella|pseudomonas|bacter|proteus|candida|` +
 		`salmonella|ha?emophilus|\bspp?\b`)
+	//nolint:misspell // stems of words
 	susceptibilityCell = regexp.MustCompile(`(?i)^([sir]$|suscept|sensi[bt]|interm|resist)`)
 	// flagCell matches what says whether a result lies in its range.
 	flagCell = regexp.MustCompile(`(?i)^(hh?|ll?|n|a|[↑↓*!]+|high|low|normal|abnormal|critical.*)$`)

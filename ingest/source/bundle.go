@@ -109,7 +109,7 @@ func (b *Bundle) readEntry() error {
 	if json.Unmarshal(value, &entry) != nil || json.Unmarshal(entry.Resource, &resource) != nil ||
 		resource.ResourceType != "Observation" && resource.ResourceType != "Bundle" {
 		b.others++
-		return nil
+		return nil //nolint:nilerr // an entry without a resource is counted like any other that is no result
 	}
 	// A nested Bundle becomes a line too, which is rejected, so that its results are not lost unseen.
 	err = entry.Resource.Compact()

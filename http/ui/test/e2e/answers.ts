@@ -25,6 +25,9 @@ async function send(user: string, method: string, path: string, body: string | o
   });
   const text = await response.text();
   ok(response.ok, text);
+  // The months of random cultures differ in size, so some are held.
+  if (response.status === 202 && path.startsWith("/tables/cultures/load"))
+    await send(user, "POST", `/deliveries/${JSON.parse(text).delivery_id}/approve`, {});
 }
 
 /** dana is only a member, of two studies. mo is a member of the first, and an operator besides. */

@@ -139,7 +139,10 @@ async function send(method: string, path: string, body?: string | object) {
   const response = await fetch(`${url}/v1${path}`, { method, headers, body: json ? JSON.stringify(body) : body });
   const text = await response.text();
   ok(response.ok, `${text}\n${body}`);
-  return JSON.parse(text);
+  const answer = JSON.parse(text);
+  // Random files are often held.
+  if (answer.state === "held") await send("POST", `/deliveries/${answer.delivery_id}/approve`, {});
+  return answer;
 }
 
 async function select(sql: string): Promise<Record<string, any>[]> {

@@ -46,15 +46,21 @@ story("a steward answers the question of a wide file", "steward1", async (p) => 
   await p.open("send?table=panel&source=Talklinik&period=2025-01");
   await p.drop("panel.csv", "Pat No,Urea (mmol/L),Flag,Hb,Unit,Flag\n1,9.5,H,13.1,g/dL,\n2,,,8.2,g/dL,L\n");
   await p.see("Patient 1 has Urea of 9.5 mmol/L");
-  for (const field of await p.page.getByLabel(/(Code|Unit) of the test/).all()) {
-    const proposed = await field.inputValue();
-    await field.fill(MARKUP);
-    await field.fill(proposed);
-  }
+  const tryMarkup = async () => {
+    const fields = p.page.getByLabel(/(Code|Unit) of the test/);
+    await fields.first().waitFor();
+    for (const field of await fields.all()) {
+      const proposed = await field.inputValue();
+      await field.fill(MARKUP);
+      await field.fill(proposed);
+    }
+  };
+  await tryMarkup();
   await p.inspect("sources-wide");
   await p.click("Leave the question to a steward");
   await p.see("counts once its question is answered");
   await p.inspect("sources-kept");
+  await tryMarkup();
   await p.click("Use these columns");
   await p.see("Rows in the file");
   const flagged =

@@ -21,7 +21,7 @@ import (
 
 // TestScripts runs testdata on openLabs. The command is a user's name, and each line of input a statement. The argument
 // "past" reads the catalog as it was when the script began, and tz sets the time zone. "written" hides new IDs and
-// pseudonyms, and "quiet" the texts of warnings. See step for the lines that are no SQL.
+// pseudonyms, "quiet" the texts of warnings, and "errors" all else. See step for the lines that are no SQL.
 func TestScripts(t *testing.T) {
 	newID := regexp.MustCompile(`[0-9a-f-]{32,}`)
 	warningText := regexp.MustCompile(`(?m)^(warning [a-z-]+):.*`)
@@ -45,6 +45,8 @@ func TestScripts(t *testing.T) {
 				text, err := db.step(db.as(d.Cmd), req)
 				if err != nil {
 					text = describe(err) + "\n"
+				} else if d.HasArg("errors") {
+					text = ""
 				}
 				if d.HasArg("written") {
 					text = newID.ReplaceAllString(text, "ID")

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
+
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -33,6 +35,24 @@ func (ld *load) protectNew(snap *catalog.Snapshot, t *infer.Target) error {
 		t.Table.Private, t.Table.Owner = true, ld.sender.Principal().UserID
 	}
 	ld.sender.Adopt(t.Table)
+	if meant := ld.protectedNamesake(snap, t.Table); meant != nil {
+		t.Warnings = append(t.Warnings, fmt.Sprintf("the new table %s does not protect its patients; if you meant the "+
+			"protected table %s, send the file there, and drop this one", t.Table.Name, meant.Name))
+	}
+	return nil
+}
+
+// protectedNamesake returns the table that the sender has probably meant, if the new one's name is a typing error.
+func (ld *load) protectedNamesake(snap *catalog.Snapshot, created *schema.Table) *schema.Table {
+	for _, t := range snap.Tables() {
+		isAlike := t.HasSubject() && !created.HasSubject() && levenshtein.ComputeDistance(t.Name, created.Name) <= 2
+		if !isAlike || ld.req.Source == "" || !ld.sender.SeesTable(t) {
+			continue
+		}
+		for range snap.DeliveriesOf(t.ID, ld.req.Source) {
+			return t
+		}
+	}
 	return nil
 }
 

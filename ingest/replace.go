@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -23,7 +24,7 @@ import (
 //	it lacks only the results of another held file   it is added, and that file goes on waiting
 //
 // A table without a key and without patients cannot recognize a result. There, a sender asks for the replacement by
-// naming the period, and is only warned if the file lacks many of its rows or dates.
+// naming the period. The file waits only if it lacks most of a month's rows or dates. A smaller loss is a warning.
 
 // outcome is what a file without a mode does to its period.
 type outcome uint8
@@ -167,7 +168,7 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 	}
 
 	live := c.otherFiles(slices.Clone(old))
-	loss, isAboutHeld := c.describeLoss(live, c.otherFiles(c.heldInPeriod(snap)))
+	loss, isAboutHeld := c.describeLoss(live, c.otherFiles(c.heldInPeriod(snap)), r)
 	switch {
 	case loss == "" && !c.isJudgedByResults():
 		c.warnOfLostRows(old, live, r)
@@ -186,7 +187,7 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 }
 
 // describeLoss says why the file is no corrected version of its period's live and held files, or returns "".
-func (c *conversion) describeLoss(live, held []*catalog.Delivery) (loss string, isAboutHeld bool) {
+func (c *conversion) describeLoss(live, held []*catalog.Delivery, r *Receipt) (loss string, isAboutHeld bool) {
 	req, all := c.ld.req, slices.Concat(live, held)
 	occupied := "the period already has another file, with " + plural.Count(stored.AcceptedRows(all), "row")
 	switch {
@@ -195,7 +196,7 @@ func (c *conversion) describeLoss(live, held []*catalog.Delivery) (loss string, 
 	case req.HasRival || req.part != nil && !c.isJudgedByResults():
 		return occupied, false
 	case !c.isJudgedByResults():
-		return "", false
+		return c.describeLostHalf(live, r), false
 	}
 
 	lacking, of, isKnown := c.overlap.Lacking(live...)
@@ -211,6 +212,21 @@ func (c *conversion) describeLoss(live, held []*catalog.Delivery) (loss string, 
 		}
 	}
 	return "", false
+}
+
+// describeLostHalf is describeLoss for a table that cannot recognize its results. A period that is only a label, such
+// as "latest", may hold other rows each time.
+func (c *conversion) describeLostHalf(live []*catalog.Delivery, r *Receipt) string {
+	const minLostRows = 20
+	if _, isDated := calendar.Parse(r.Period); !isDated || !c.replacesResults() {
+		return ""
+	}
+	was := stored.AcceptedRows(live)
+	byDate, _, _ := c.overlap.Lacking(live...)
+	if lacking := max(was-r.Accepted-r.Excluded, byDate); lacking >= minLostRows && 2*lacking > was {
+		return fmt.Sprintf("this file lacks at least %d of the period's %d rows", lacking, was)
+	}
+	return ""
 }
 
 // warnOfLostRows is all that a list, or a table that cannot recognize its results, says of a replacement.

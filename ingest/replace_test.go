@@ -235,3 +235,57 @@ func TestHeldCorrectionCannotRepeatALine(t *testing.T) {
 		t.Errorf("open: %v", open)
 	}
 }
+
+func TestHalfOfAPlainMonthWaits(t *testing.T) {
+	days := func(from, to int) (file string) {
+		for n := range 120 {
+			file += fmt.Sprintf("2025-02-%02d,K,%d.5\n", from+n%(to-from+1), 3+n%3)
+		}
+		return "taken,test,value\n" + file
+	}
+	for next, reason := range map[string]string{
+		days(14, 28):                           "lacks at least 112 of the period's 120 rows",
+		"taken,test,value\n2025-02-03,K,4.5\n": "lacks at least 119 of the period's 120 rows",
+		days(2, 14):                            "",
+	} {
+		r := wardRig{rig: newRig(t, 0)}
+		must(r.log.Propose(t.Context(), catalog.RaiseLevel(catalog.MaxLevel)))
+		r.mustSend("t", days(1, 14), inFebruary)
+		got := r.mustSend("t", next, inFebruary)
+		if reason == "" {
+			r.wantState(120, 0)
+			continue
+		}
+		wantMention(t, got.HeldFor, "add or replace?", reason)
+		r.wantState(120, 1)
+		must(r.approveAs(got, "append"))
+		r.wantState(120+int(got.Accepted), 0)
+	}
+}
+
+func TestPlainColumnInAnotherUnitWarns(t *testing.T) {
+	month := func(first int, factor float64) string {
+		file := "row,urea\n"
+		for n := range 25 {
+			file += fmt.Sprintf("%d,%.2f\n", first+n, factor*(2.5+float64(n)/5))
+		}
+		return file
+	}
+	for factor, reason := range map[float64]string{6: `column "urea" ranges`, 0.1: `column "urea" ranges`, 1.5: ""} {
+		r := newRig(t, 0)
+		r.mustSend("t", month(1, 1), "source=A&period=2025-01")
+		got := r.mustSend("t", month(5000, factor), inFebruary)
+		if said := strings.Join(got.Warnings, ""); !strings.HasPrefix(said, reason) || (reason == "") != (said == "") {
+			t.Errorf("factor %v: warned of %q, want %q", factor, said, reason)
+		}
+	}
+}
+
+func TestMistypedTableNamesTheProtectedOne(t *testing.T) {
+	r := newWardRig(t, "key")
+	r.sendLines(wardLines(0, 60), "")
+	wantMention(t, r.mustSend("ts", wardHeader+wardLines(0, 60), inFebruary).Warnings, "the protected table t,")
+	if got := r.mustSend("tt", wardHeader+wardLines(0, 60), "source=B&period=2025-02"); len(got.Warnings) > 0 {
+		t.Errorf("a source that does not send to it: %q", got.Warnings)
+	}
+}

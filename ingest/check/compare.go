@@ -65,10 +65,13 @@ func ReportDifferences(r *receipt.Receipt) {
 		if more := total[alike] - maxOfCheck; reported[alike] == maxOfCheck && more > 0 {
 			text += fmt.Sprintf("; the receipt's comparison lists %d more of this kind", more)
 		}
-		if d.Kind == "" {
-			r.Notes = append(r.Notes, text)
-		} else {
+		switch {
+		case d.Kind != "":
 			r.Find(d.Kind, "%s", text)
+		case d.Check == "range":
+			r.Warn("%s; its unit may have changed", text)
+		default:
+			r.Notes = append(r.Notes, text)
 		}
 	}
 }
@@ -116,7 +119,7 @@ func (f *File) compareWith(
 	c.sameRows()
 	for i := range r.Columns {
 		col := &r.Columns[i]
-		if col.Name != c.measure.Value && !checks.areDeclared() {
+		if col.Name != c.measure.Value && c.measure.Value != "" && !checks.areDeclared() {
 			continue
 		}
 		// New columns have their own warning, and words count as the NULLs of their result.
@@ -126,6 +129,8 @@ func (f *File) compareWith(
 		}
 		if col.Name == c.measure.Value {
 			c.values(old, col)
+		} else if c.measure.Value == "" && !checks.Ranges {
+			c.scale(old, col)
 		}
 		c.declared(i, old, col)
 	}

@@ -89,3 +89,19 @@ func (c *comparer) values(old, col *receipt.Column) {
 		c.add(describeRange(finding.MisreadNumber, old, col))
 	}
 }
+
+// scale suspects another unit in a table without a measure. That holds no file, since the column may be no test. A unit
+// moves both ends of the range and its width alike, whereas a counter only moves on.
+func (c *comparer) scale(old, col *receipt.Column) {
+	lo, hi, hadValues := bounds(old)
+	from, to, hasValues := bounds(col)
+	if lo > from {
+		lo, hi, from, to = from, to, lo, hi
+	}
+	const factor = 3
+	hasMany := min(c.before.Accepted-old.Nulls, c.now.Accepted-col.Nulls) >= manyCodes
+	isScaled := 0 < lo && lo < hi && hi < from && factor*lo <= from && factor*hi <= to && factor*(hi-lo) <= to-from
+	if hadValues && hasValues && hasMany && isScaled && !col.Type.IsText() && !identifierName.MatchString(col.Name) {
+		c.add(describeRange("", old, col))
+	}
+}

@@ -60,7 +60,7 @@ func (c *comparer) sameRows() {
 		old := columnOf(c.before, col.Name)
 		return old == nil || old.Hash != col.Hash
 	}
-	isComparable := c.now.Accepted == c.before.Accepted && c.now.Accepted > 1 && c.now.SHA256 != c.before.SHA256
+	isComparable := c.now.Accepted == c.before.Accepted && c.now.Accepted > 2 && c.now.SHA256 != c.before.SHA256
 	if t := c.file.Table; isComparable && !t.Reference && !t.HasKey() && !slices.ContainsFunc(c.now.Columns, isOther) {
 		c.add(receipt.Difference{
 			Kind: finding.DoubledMonth, Check: "same_rows",

@@ -9,7 +9,7 @@ const (
 	DamagedIdentifiers   Kind = "damaged-identifiers"   // a patient, a key or a test is spelled otherwise than before
 	MissingIdentifiers   Kind = "missing-identifiers"   // a result has no patient, test or time
 	CollidingKeys        Kind = "colliding-keys"        // different results have one key
-	DroppedResults       Kind = "dropped-results"       // the file would remove results, or undo a statement
+	DroppedResults       Kind = "dropped-results"       // the file would remove results
 	MisreadNumber        Kind = "misread-number"
 	MisreadDate          Kind = "misread-date"
 	Subtotal             Kind = "subtotal"

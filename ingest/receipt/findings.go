@@ -54,12 +54,19 @@ func (r *Receipt) AddLoss(check string, rows int64, format string, args ...any) 
 		kind = finding.DoubledMonth
 	}
 	r.Findings = append(r.Findings, finding.Finding{Kind: kind, Text: text})
-	r.WarnOfLoss(check, rows, "%s", text)
+	r.recordLoss(check, rows, text)
 }
 
 // WarnOfLoss is AddLoss for a replacement that its sender has asked for, and that therefore is not held.
 func (r *Receipt) WarnOfLoss(check string, rows int64, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
+	if !r.Rehearsal {
+		text += "; to get the earlier rows back, run: assay delivery revert " + r.DeliveryID.String()
+	}
+	r.recordLoss(check, rows, text)
+}
+
+func (r *Receipt) recordLoss(check string, rows int64, text string) {
 	r.Warnings = append(r.Warnings, text)
 	r.Losses = append(r.Losses, Difference{Check: check, Before: "0", Now: strconv.FormatInt(rows, 10), Text: text})
 }

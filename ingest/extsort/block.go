@@ -15,40 +15,6 @@ import (
 // and integers are narrowed, doubles take 8 bytes, wide decimals 16, and text is end offsets plus bytes.
 // Everything is little-endian.
 
-// appendBlock encodes rows [lo, hi). It also returns the number of text bytes.
-func appendBlock(dst []byte, b *batch.Batch, lo, hi int) (out []byte, texts int) {
-	le := binary.LittleEndian
-	dst = le.AppendUint32(dst, uint32(hi-lo))
-	for _, v := range b.Cols {
-		if v.Valid == nil {
-			dst = append(dst, 0)
-		} else {
-			dst = append(append(dst, 1), v.Valid[lo:hi]...)
-		}
-		switch {
-		case v.Enc == batch.Dict:
-			dst = narrow.Append(dst, v.Codes[lo:hi])
-		case v.Type.Class() == schema.ClassInt64:
-			dst = narrow.Append(dst, v.I[lo:hi])
-		case v.Type.Class() == schema.ClassFloat64:
-			for _, x := range v.F[lo:hi] {
-				dst = le.AppendUint64(dst, math.Float64bits(x))
-			}
-		case v.Type.Class() == schema.ClassInt128:
-			for _, x := range v.W[lo:hi] {
-				dst = le.AppendUint64(le.AppendUint64(dst, x.Lo), uint64(x.Hi))
-			}
-		default:
-			for _, end := range v.Off[lo+1 : hi+1] {
-				dst = le.AppendUint32(dst, end-v.Off[lo])
-			}
-			dst = append(dst, v.Data[v.Off[lo]:v.Off[hi]]...)
-			texts += int(v.Off[hi] - v.Off[lo])
-		}
-	}
-	return dst, texts
-}
-
 // readBlock decodes a block whose checksum has been verified. The vectors do not alias src. They take over the memory
 // of spent, an earlier block that may be nil.
 func readBlock(

@@ -27,38 +27,21 @@ func (c *Copier) Batch(b *batch.Batch) *batch.Batch {
 	for i, v := range b.Cols {
 		switch {
 		case v.Type.Class() == schema.ClassBytes && v.Enc == batch.Const && !v.IsNull(0):
-			out.Cols[i] = constantAsDictionary(v, len(rows))
-			continue
+			// The sort can merge a dictionary of one entry with others.
+			out.Cols[i] = batch.NewConst(v.Value(0), len(rows)).ConstAsDict()
 		case v.Type.Class() == schema.ClassBytes && v.Enc == batch.Dict:
 			out.Cols[i] = c.coded(v, rows)
-			continue
+		default:
+			bld := batch.NewBuilder(v.Type, len(rows))
+			bld.Append(v, rows)
+			out.Cols[i] = bld.Finish()
 		}
-		bld := batch.NewBuilder(v.Type, len(rows))
-		bld.Append(v, rows)
-		out.Cols[i] = bld.Finish()
 	}
 	return out
 }
 
-// constantAsDictionary encodes constant text with a one-entry dictionary, which the sort can merge with others.
-func constantAsDictionary(v *batch.Vector, rows int) *batch.Vector {
-	word := batch.NewBuilder(v.Type, 1)
-	word.Bytes(v.Bytes(0))
-	return &batch.Vector{
-		Type:  v.Type,
-		Enc:   batch.Dict,
-		Len:   rows,
-		Codes: make([]int32, rows),
-		Dict:  &batch.Dictionary{Values: word.Finish()},
-	}
-}
-
 func (c *Copier) coded(v *batch.Vector, rows []int32) *batch.Vector {
-	if n := v.Dict.Values.Len; cap(c.codes) < n {
-		c.codes = make([]int32, n)
-	}
-
-	c.codes = c.codes[:v.Dict.Values.Len]
+	c.codes = resize(c.codes, v.Dict.Values.Len)
 	clear(c.codes)
 	out := &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: len(rows), Codes: make([]int32, len(rows))}
 	if v.Valid != nil {

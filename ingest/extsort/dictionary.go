@@ -1,6 +1,7 @@
 package extsort
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -39,7 +40,7 @@ func unionDictionaries(t schema.Type, dicts []*batch.Dictionary) (*batch.Diction
 	}
 
 	out := dictionaryOf(t, codes)
-	maps := make([][]int32, len(dicts))
+	translations := make([][]int32, len(dicts))
 	for d, m := range done {
 		for k := range m {
 			m[k] = codes[string(d.Values.Data[d.Values.Off[k]:d.Values.Off[k+1]])]
@@ -47,18 +48,14 @@ func unionDictionaries(t schema.Type, dicts []*batch.Dictionary) (*batch.Diction
 	}
 
 	for i, d := range dicts {
-		maps[i] = done[d]
+		translations[i] = done[d]
 	}
-	return out, maps
+	return out, translations
 }
 
 // dictionaryOf builds a sorted dictionary from the keys of codes, and stores each key's code there.
 func dictionaryOf(t schema.Type, codes map[string]int32) *batch.Dictionary {
-	words := make([]string, 0, len(codes))
-	for w := range codes {
-		words = append(words, w)
-	}
-	slices.Sort(words)
+	words := slices.Sorted(maps.Keys(codes))
 	b := batch.NewBuilder(t, len(words))
 	for i, w := range words {
 		codes[w] = int32(i)

@@ -9,7 +9,7 @@ import (
 
 // Iterator returns the sorted rows, merging a few batches ahead of the caller.
 type Iterator struct {
-	src      sortedRows
+	next     func() (*batch.Batch, error)
 	prefetch chan prefetched // nil if Config.Serial
 	stop     chan struct{}
 	closed   bool
@@ -30,8 +30,8 @@ const (
 	cellCost    = 8 // approximate bytes per cell
 )
 
-func newIterator(src sortedRows, cfg *Config) *Iterator {
-	it := &Iterator{src: src}
+func newIterator(next func() (*batch.Batch, error), cfg *Config) *Iterator {
+	it := &Iterator{next: next}
 	if !cfg.Serial {
 		fit := cfg.MemoryBytes / 8 / int64(batch.MaxRows*cellCost*len(cfg.Types))
 		it.prefetch, it.stop = make(chan prefetched, min(max(fit, minPrefetch), maxPrefetch)), make(chan struct{})
@@ -57,7 +57,7 @@ func (i *Iterator) run() {
 
 func (i *Iterator) read() (_ *batch.Batch, err error) {
 	defer panics.Recover(nil, &err)
-	return i.src.next()
+	return i.next()
 }
 
 // Next returns the next batch, nil at the end.
@@ -68,7 +68,7 @@ func (i *Iterator) Next(ctx context.Context) (*batch.Batch, error) {
 	case i.ended:
 		return nil, nil
 	case i.prefetch == nil:
-		return i.src.next()
+		return i.next()
 	}
 	s := <-i.prefetch
 	i.ended = s.batch == nil && s.err == nil

@@ -126,8 +126,6 @@ func (o *memoryRun) interleave() {
 	o.store.interleave(len(o.perm))
 }
 
-func (o *memoryRun) dictionaries() []*batch.Dictionary { return o.dicts }
-
 // nextRows returns the indexes of up to n next rows.
 func (o *memoryRun) nextRows(n int) []uint32 {
 	rows := o.perm[o.pos:min(o.pos+n, len(o.perm))]
@@ -152,13 +150,6 @@ func (o *memoryRun) nextBlockRows() []uint32 {
 		}
 	}
 	return o.nextRows(len(rows))
-}
-
-// pack appends the next rows as a block.
-func (o *memoryRun) pack(dst []byte) (out []byte, rows, texts int, err error) {
-	perm := o.nextBlockRows()
-	out, texts = o.appendRows(dst, perm)
-	return out, len(perm), texts, nil
 }
 
 // appendRows encodes a block. It reserves space for the lanes first, because they are all filled together, strip by

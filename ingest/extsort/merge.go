@@ -22,10 +22,6 @@ type merge struct {
 	// The memory of blocks is reused once their rows have been gathered.
 	passed [][]*batch.Vector // by their cursors, during the current output batch
 	spent  [][]*batch.Vector
-
-	pending *batch.Batch // being split into blocks
-	ends    []uint32     // textEnds of pending
-	packed  int          // rows of pending already written
 }
 
 // cursor is a position in one run's current block.
@@ -60,7 +56,7 @@ func newMerge(cfg Config, runs []*run, last *memoryRun) (*merge, error) {
 	}
 
 	if last != nil {
-		m.add(last, last.dictionaries())
+		m.add(last, last.dicts)
 	}
 
 	for j, t := range cfg.Types {
@@ -78,9 +74,10 @@ func newMerge(cfg Config, runs []*run, last *memoryRun) (*merge, error) {
 			return nil, err
 		}
 		if h.rows > 0 {
-			m.push(h)
+			m.heap = append(m.heap, h)
 		}
 	}
+	sort.Slice(m.heap, func(a, b int) bool { return m.less(m.heap[a], m.heap[b]) }) // a sorted slice is a heap
 	return m, nil
 }
 
@@ -134,7 +131,8 @@ func (m *merge) load(h *cursor) error {
 		case m.dicts[j] == nil:
 			cols[j] = v.Flatten()
 		case h.maps[j] != nil:
-			recode(v, m.dicts[j], h.maps[j])
+			v.Dict = m.dicts[j]
+			recode(v.Codes, h.maps[j])
 		}
 	}
 
@@ -152,11 +150,10 @@ func (m *merge) load(h *cursor) error {
 	return nil
 }
 
-// recode translates a vector's codes in place.
-func recode(v *batch.Vector, d *batch.Dictionary, to []int32) {
-	v.Dict = d
-	for i, code := range v.Codes {
-		v.Codes[i] = to[code]
+// recode translates codes in place.
+func recode(codes, to []int32) {
+	for i, code := range codes {
+		codes[i] = to[code]
 	}
 }
 
@@ -192,18 +189,6 @@ func (m *merge) compare(a, b *cursor, k, j int) int {
 	return bytes.Compare(x.Data[x.Off[a.row]:x.Off[a.row+1]], y.Data[y.Off[b.row]:y.Off[b.row+1]])
 }
 
-func (m *merge) push(h *cursor) {
-	m.heap = append(m.heap, h)
-	for i := len(m.heap) - 1; i > 0; {
-		up := (i - 1) / 2
-		if !m.less(m.heap[i], m.heap[up]) {
-			return
-		}
-		m.heap[i], m.heap[up] = m.heap[up], m.heap[i]
-		i = up
-	}
-}
-
 // siftDown restores the heap after its top cursor has advanced.
 func (m *merge) siftDown() {
 	for i := 0; ; {
@@ -219,31 +204,6 @@ func (m *merge) siftDown() {
 		m.heap[i], m.heap[least] = m.heap[least], m.heap[i]
 		i = least
 	}
-}
-
-func (m *merge) dictionaries() []*batch.Dictionary { return m.dicts }
-
-// pack appends the next rows as a block.
-func (m *merge) pack(dst []byte) (out []byte, rows, texts int, err error) {
-	if m.pending == nil {
-		if m.pending, err = m.next(); m.pending == nil || err != nil {
-			return dst, 0, 0, err
-		}
-		m.ends = textEnds(m.pending.Cols)
-	}
-
-	b, from := m.pending, m.packed
-	m.packed = min(from+rowsOfBlock(cellCost*len(b.Cols)), b.Len)
-	for m.packed > from+1 && textBytes(m.ends, from, m.packed) > blockBytes {
-		m.packed = from + (m.packed-from)/2
-	}
-
-	dst, texts = appendBlock(dst, b, from, m.packed)
-	rows = m.packed - from
-	if m.packed == b.Len {
-		m.pending, m.packed = nil, 0
-	}
-	return dst, rows, texts, nil
 }
 
 func (m *merge) next() (*batch.Batch, error) {

@@ -5,12 +5,13 @@ import (
 	"io"
 	"os"
 
+	"github.com/pierrec/lz4/v4"
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
-	"github.com/pierrec/lz4/v4"
-	"github.com/zeebo/xxh3"
 )
 
 // run is a file of sorted rows, one frame per block. A frame is the compressed and raw lengths, the XXH3-64 of the
@@ -35,33 +36,27 @@ func (h *frameHeader) wire(w *wire.Codec) {
 	wire.Fixed64(w, &h.checksum)
 }
 
-func (r *run) write(src sortedRows) error {
+// write appends rows to the run. They must follow those that it has, and use the same dictionaries.
+func (r *run) write(src *memoryRun) (err error) {
 	w := bufio.NewWriterSize(r.file, 256<<10)
-	r.dicts = src.dictionaries()
+	r.dicts = src.dicts
 	var raw, packed []byte
-	for {
-		var rows, texts int
-		var err error
-		if raw, rows, texts, err = src.pack(raw[:0]); err != nil {
-			return err
-		}
-		if rows == 0 {
-			return w.Flush()
-		}
+	for rows := src.nextBlockRows(); len(rows) > 0; rows = src.nextBlockRows() {
+		var texts int
+		raw, texts = src.appendRows(raw[:0], rows)
 		if packed, err = r.writeFrame(w, raw, packed, 2*texts > len(raw)); err != nil {
 			return err
 		}
 	}
+	return w.Flush()
 }
 
 // writeFrame writes one frame. Only text is worth compressing; integers are already narrowed.
 func (r *run) writeFrame(w *bufio.Writer, raw, packed []byte, compress bool) ([]byte, error) {
 	body := raw
 	if compress {
-		if need := lz4.CompressBlockBound(len(raw)); cap(packed) < need {
-			packed = make([]byte, need)
-		}
-		n, err := r.codec.CompressBlock(raw, packed[:cap(packed)])
+		packed = resize(packed, lz4.CompressBlockBound(len(raw)))
+		n, err := r.codec.CompressBlock(raw, packed)
 		if err != nil {
 			return packed, err
 		}

@@ -134,8 +134,12 @@ func (s *Sorter) collapse() error {
 
 	united := &run{file: f}
 	m, err := newMerge(s.cfg, s.runs, nil)
-	if err == nil {
-		err = united.write(m)
+	for err == nil {
+		var b *batch.Batch
+		if b, err = m.next(); b == nil {
+			break
+		}
+		err = united.write(newMemoryRun(Config{Types: s.cfg.Types}, []*batch.Batch{b})) // no keys: b is in order
 	}
 
 	for _, r := range s.runs {
@@ -150,13 +154,6 @@ func (s *Sorter) resetBuffer() {
 	clear(s.counted)
 }
 
-// sortedRows yields sorted batches until nil. All of them use the same dictionaries (nil for flat columns).
-type sortedRows interface {
-	next() (*batch.Batch, error)
-	pack(dst []byte) (out []byte, rows, texts int, err error) // appends the next block; 0 rows at the end
-	dictionaries() []*batch.Dictionary
-}
-
 // Sort ends the input. The iterator is valid until the Sorter is closed.
 func (s *Sorter) Sort() (*Iterator, error) {
 	var last *memoryRun
@@ -168,15 +165,15 @@ func (s *Sorter) Sort() (*Iterator, error) {
 		return nil, err
 	}
 
-	var src sortedRows = last
+	next := last.next
 	if len(s.runs) > 0 {
 		m, err := newMerge(s.cfg, s.runs, last)
 		if err != nil {
 			return nil, err
 		}
-		src = m
+		next = m.next
 	}
-	s.it = newIterator(src, &s.cfg)
+	s.it = newIterator(next, &s.cfg)
 	return s.it, nil
 }
 

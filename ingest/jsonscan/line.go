@@ -3,7 +3,7 @@ package jsonscan
 import (
 	"bytes"
 	"encoding/json"
-	"unicode/utf16"
+	"encoding/json/jsontext"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -30,6 +30,7 @@ type lineParser struct {
 	end    int
 	values []value
 	key    []byte
+	fault  csvscan.FaultDetail // the first of the line; its Class is empty if there is none
 }
 
 // value is one member of the object.
@@ -41,11 +42,20 @@ type value struct {
 
 func (l *lineParser) reset(s *Scanner, c *csvscan.Chunk, start, end int) {
 	l.s, l.c, l.start, l.at, l.end, l.values = s, c, start, start, end, l.values[:0]
+	l.fault = csvscan.FaultDetail{}
 }
 
-// syntaxError reports malformed JSON at the current position.
-func (l *lineParser) syntaxError(what string) (csvscan.FaultDetail, bool) {
-	return newFault("", classSyntax, "the line is not one JSON object: %s at byte %d", what, l.at-l.start+1), false
+// syntaxError reports malformed JSON at the current position, in place of any earlier fault. It returns false.
+func (l *lineParser) syntaxError(what string) bool {
+	l.fault = newFault("", classSyntax, "%s: %s at byte %d", classSyntax, what, l.at-l.start+1)
+	return false
+}
+
+// refuse reports an unacceptable member, unless the line has a fault already.
+func (l *lineParser) refuse(k *key, class, format string, args ...any) {
+	if l.fault.Class == "" {
+		l.fault = newFault(k.name, class, format, args...)
+	}
 }
 
 func (l *lineParser) skipSpace() {
@@ -67,31 +77,21 @@ func (l *lineParser) peek() byte {
 	return 0
 }
 
-// object parses the whole line. A syntax error takes precedence over an earlier unacceptable value.
-func (l *lineParser) object() (first csvscan.FaultDetail, ok bool) {
-	ok = true
-	report := func(t csvscan.FaultDetail) {
-		if ok {
-			first, ok = t, false
-		}
-	}
+// object parses the whole line, and reports whether it has no fault.
+func (l *lineParser) object() bool {
 	if l.peek() != '{' {
 		return l.syntaxError("expected {")
 	}
 
 	l.at++
 	for l.peek() != '}' || len(l.values) > 0 {
-		place, t, good := l.name()
-		if !good {
-			return t, false
-		}
-
+		place, ok := l.name()
 		from := l.at
-		if t, good := l.member(place, report); !good {
-			return t, false
+		if !ok || !l.member(place) {
+			return false
 		}
 		if paths := l.s.keys[place].paths; paths != nil {
-			l.followPaths(paths, from, report)
+			l.followPaths(paths, from)
 		}
 
 		if c := l.peek(); c == '}' {
@@ -106,24 +106,21 @@ func (l *lineParser) object() (first csvscan.FaultDetail, ok bool) {
 	if l.peek() != 0 || l.at < l.end {
 		return l.syntaxError("unexpected data after the object")
 	}
-	return first, ok
+	return l.fault.Class == ""
 }
 
-// member reads the value of a key. It returns a syntax error, and reports other faults.
-func (l *lineParser) member(place int, report func(csvscan.FaultDetail)) (csvscan.FaultDetail, bool) {
+// member reads the value of a key. It returns false after a syntax error.
+func (l *lineParser) member(place int) bool {
 	k := &l.s.keys[place]
 	if k.row == l.s.row {
-		report(newFault(k.name, classDuplicate, "the key %q occurs twice in the line", abbreviate(k.name)))
+		l.refuse(k, classDuplicate, "the key %q occurs twice in the line", abbreviate(k.name))
 	}
 	k.row = l.s.row
 
 	nested := opensNested(l.peek())
-	f, t, ok := l.value(k)
-	if ok && t.Class != "" {
-		report(t)
-	}
+	f, ok := l.value(k)
 	l.values = append(l.values, value{place, f, nested})
-	return t, ok
+	return ok
 }
 
 func opensNested(c byte) bool { return c == '{' || c == '[' }
@@ -132,7 +129,7 @@ func opensNested(c byte) bool { return c == '{' || c == '[' }
 // strings, so a string that holds an object or array stands for that.
 func (l *lineParser) document(from int) csvscan.Field {
 	if data := l.c.Data; data[from] == '"' && bytes.ContainsAny(data[from:l.at], "{[") {
-		grown, class := unescape(data, data[from+1:l.at-1])
+		grown, class := unescape(data, data[from:l.at])
 		text := grown[len(data):]
 		if class == "" && json.Valid(text) && opensNested(bytes.TrimSpace(text)[0]) {
 			l.c.Data = grown
@@ -143,103 +140,85 @@ func (l *lineParser) document(from int) csvscan.Field {
 }
 
 // name reads a key and its colon.
-func (l *lineParser) name() (place int, t csvscan.FaultDetail, ok bool) {
+func (l *lineParser) name() (place int, ok bool) {
 	if l.peek() != '"' {
-		t, ok = l.syntaxError("expected a quoted key")
-		return 0, t, ok
+		return 0, l.syntaxError("expected a quoted key")
 	}
-
-	from, to, escaped, ok := l.skipString()
+	name, ok := l.text()
 	if !ok {
-		t, ok = l.syntaxError("unterminated string or invalid escape")
-		return 0, t, ok
-	}
-
-	name := l.c.Data[from:to]
-	if escaped {
-		l.key, _ = unescape(l.key[:0], name)
-		name = l.key
+		return 0, l.syntaxError("unterminated string or invalid escape")
 	}
 	if l.peek() != ':' {
-		t, ok = l.syntaxError("expected : after the key")
-		return 0, t, ok
+		return 0, l.syntaxError("expected : after the key")
 	}
 	l.at++
-	return l.s.keyIndex(name), t, true
+	return l.s.keyIndex(name), true
 }
 
-// value parses a member's value. ok is false on a syntax error; otherwise a non-empty t.Class marks an unacceptable
-// value.
-func (l *lineParser) value(k *key) (f csvscan.Field, t csvscan.FaultDetail, ok bool) {
+// text consumes a string. The result lasts until the next call.
+func (l *lineParser) text() (_ []byte, ok bool) {
+	from, to, escaped, ok := l.skipString()
+	if !escaped {
+		return l.c.Data[from:to], ok
+	}
+	l.key, _ = unescape(l.key[:0], l.c.Data[from-1:to+1])
+	return l.key, true
+}
+
+// value parses a member's value. ok is false after a syntax error.
+func (l *lineParser) value(k *key) (f csvscan.Field, ok bool) {
 	c := l.peek()
 	from := l.at
-	if k.nesting == Ignore || k.nesting == AsJSON || k.nesting == Accept && opensNested(c) {
-		if !l.skip(0) {
-			t, ok = l.syntaxError("invalid value")
-			return f, t, ok
-		}
-		if k.nesting != Ignore && c != 'n' {
-			f = l.document(from)
-		}
-		return f, t, true
-	}
-
-	switch c {
-	case '"':
+	if c == '"' && k.nesting != Ignore && k.nesting != AsJSON {
 		return l.textValue(k)
-	case '{', '[':
-		what := "an object"
-		if c == '[' {
-			what = "a list"
-		}
-		t = newFault(k.name, classNested, "the value is %s, which only a JSON column takes", what)
+	}
+	if !l.skip(0) {
+		return f, l.syntaxError("invalid value")
 	}
 
-	if !l.skip(0) {
-		t, ok = l.syntaxError("invalid value")
-		return f, t, ok
+	switch {
+	case k.nesting == Ignore, c == 'n':
+	case k.nesting == AsJSON, k.nesting == Accept && opensNested(c):
+		f = l.document(from)
+	case c == '{':
+		l.refuse(k, classNested, "the value is an object, which only a JSON column takes")
+	case c == '[':
+		l.refuse(k, classNested, "the value is a list, which only a JSON column takes")
+	default:
+		f = l.literal(from)
 	}
-	if c == 'n' || t.Class != "" {
-		return f, t, true
-	}
-	if c == 't' || c == 'f' {
-		return csvscan.NewField(from, l.at, false), t, true
-	}
-	return l.number(from), t, true
+	return f, true
 }
 
-// number returns a number's exact text, with the configured decimal separator.
-func (l *lineParser) number(from int) csvscan.Field {
+// literal returns the exact text of a boolean or a number, with the configured decimal separator.
+func (l *lineParser) literal(from int) csvscan.Field {
 	text := l.c.Data[from:l.at]
 	if p := l.s.cfg.Point; p != 0 && p != '.' {
-		for i, c := range text {
-			if c == '.' {
-				at := len(l.c.Data)
-				l.c.Data = append(l.c.Data, text...)
-				l.c.Data[at+i] = p
-				return csvscan.NewField(at, len(l.c.Data), false)
-			}
+		if i := bytes.IndexByte(text, '.'); i >= 0 {
+			at := len(l.c.Data)
+			l.c.Data = append(l.c.Data, text...)
+			l.c.Data[at+i] = p
+			return csvscan.NewField(at, len(l.c.Data), false)
 		}
 	}
 	return csvscan.NewField(from, l.at, false)
 }
 
-func (l *lineParser) textValue(k *key) (f csvscan.Field, t csvscan.FaultDetail, ok bool) {
+func (l *lineParser) textValue(k *key) (f csvscan.Field, ok bool) {
 	from, to, escaped, ok := l.skipString()
 	if !ok {
-		t, ok = l.syntaxError("unterminated string or invalid escape")
-		return f, t, ok
+		return f, l.syntaxError("unterminated string or invalid escape")
 	}
+
 	if escaped {
-		at := len(l.c.Data)
-		var class string
-		l.c.Data, class = unescape(l.c.Data, l.c.Data[from:to])
+		grown, class := unescape(l.c.Data, l.c.Data[from-1:to+1])
 		if class != "" {
-			t = newFault(k.name, class, "%s", class)
+			l.refuse(k, class, "%s", class)
 		}
-		from, to = at, len(l.c.Data)
+		from, to = len(l.c.Data), len(grown)
+		l.c.Data = grown
 	}
-	return csvscan.NewField(from, to, from == to), t, true
+	return csvscan.NewField(from, to, from == to), true
 }
 
 // skipString skips a string and returns the range of its content.
@@ -274,7 +253,7 @@ func (l *lineParser) escape() bool {
 		}
 		for range 4 {
 			l.at++
-			if _, ok := hex(l.c.Data[l.at]); !ok {
+			if c := l.c.Data[l.at]; c-'0' > 9 && (c|0x20)-'a' > 'f'-'a' {
 				return false
 			}
 		}
@@ -283,68 +262,17 @@ func (l *lineParser) escape() bool {
 	return false
 }
 
-func hex(c byte) (rune, bool) {
+// unescape decodes a string, with its quotes, that skipString has validated. class is set if it contains a character
+// that no cell can hold. Invalid UTF-8 is left to the converter, which rejects the line.
+func unescape(dst, quoted []byte) (out []byte, class string) {
+	out, err := jsontext.AppendUnquote(dst, quoted)
 	switch {
-	case c-'0' <= 9:
-		return rune(c - '0'), true
-	case c|0x20 >= 'a' && c|0x20 <= 'f':
-		return rune(c|0x20-'a') + 10, true
+	case err != nil && utf8.Valid(quoted):
+		class = classSurrogate
+	case bytes.IndexByte(out[len(dst):], 0) >= 0:
+		class = classNUL
 	}
-	return 0, false
-}
-
-// unescape decodes a string validated by skipString. class is set if it contains a character that no cell can hold.
-func unescape(dst, src []byte) (out []byte, class string) {
-	for i := 0; i < len(src); i++ {
-		if src[i] != '\\' {
-			dst = append(dst, src[i])
-			continue
-		}
-
-		i++
-		switch c := src[i]; c {
-		case 'b':
-			dst = append(dst, '\b')
-		case 'f':
-			dst = append(dst, '\f')
-		case 'n':
-			dst = append(dst, '\n')
-		case 'r':
-			dst = append(dst, '\r')
-		case 't':
-			dst = append(dst, '\t')
-		case 'u':
-			r := codeUnit(src[i+1:])
-			i += 4
-			if utf16.IsSurrogate(r) {
-				low := rune(-1)
-				if i+6 < len(src) && src[i+1] == '\\' && src[i+2] == 'u' {
-					low = codeUnit(src[i+3:])
-				}
-				if r = utf16.DecodeRune(r, low); r == utf8.RuneError {
-					class = classSurrogate
-				} else {
-					i += 6
-				}
-			}
-			if r == 0 && class == "" {
-				class = classNUL
-			}
-			dst = utf8.AppendRune(dst, r)
-		default:
-			dst = append(dst, c)
-		}
-	}
-	return dst, class
-}
-
-// codeUnit decodes four validated hex digits.
-func codeUnit(b []byte) (r rune) {
-	for _, c := range b[:4] {
-		d, _ := hex(c)
-		r = r<<4 | d
-	}
-	return r
+	return out, class
 }
 
 // skip skips any value and reports whether it is valid JSON.

@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-
-	"github.com/assaydb/assay/ingest/csvscan"
 )
 
 // PathPrefix marks a name as a path. Without it, a name such as a.b stands for both the path and the key.
@@ -68,7 +66,7 @@ func (s *Scanner) UnmatchedPaths() (names []string) {
 }
 
 // followPaths adds a field for each path into the value at from, which is valid JSON.
-func (l *lineParser) followPaths(paths []*pathState, from int, report func(csvscan.FaultDetail)) {
+func (l *lineParser) followPaths(paths []*pathState, from int) {
 	end := l.at
 	for _, p := range paths {
 		l.at = from
@@ -80,7 +78,7 @@ func (l *lineParser) followPaths(paths []*pathState, from int, report func(csvsc
 		p.tried = true
 		if l.follow(p.steps) {
 			p.found = true
-			l.member(place, report)
+			l.member(place)
 		}
 	}
 	l.at = end
@@ -102,10 +100,10 @@ func (l *lineParser) findMember(key string) bool {
 		if l.peek() != '"' {
 			return false
 		}
-		found := bytes.EqualFold(l.text(), []byte(key))
+		name, _ := l.text()
 		l.skipSpace()
 		l.at++ // the colon
-		if found {
+		if bytes.EqualFold(name, []byte(key)) {
 			return true
 		}
 		l.skip(0)
@@ -123,7 +121,10 @@ func (l *lineParser) findElement(s step) bool {
 
 		start, found := l.at, i == s.index
 		if s.key != "" {
-			found = l.findMember(s.key) && l.peek() == '"' && string(l.text()) == s.value
+			if found = l.findMember(s.key) && l.peek() == '"'; found {
+				value, _ := l.text()
+				found = string(value) == s.value
+			}
 			l.at = start
 		}
 		if found {
@@ -132,14 +133,4 @@ func (l *lineParser) findElement(s step) bool {
 		l.skip(0)
 	}
 	return false
-}
-
-// text consumes a valid string. The result lasts until the next key is read.
-func (l *lineParser) text() []byte {
-	from, to, escaped, _ := l.skipString()
-	if !escaped {
-		return l.c.Data[from:to]
-	}
-	l.key, _ = unescape(l.key[:0], l.c.Data[from:to])
-	return l.key
 }

@@ -175,12 +175,7 @@ func (s *Scanner) fill(c *csvscan.Chunk) error {
 }
 
 func blank(b []byte) bool {
-	for _, c := range b {
-		if c != ' ' && c != '\t' {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(b, func(c byte) bool { return c != ' ' && c != '\t' })
 }
 
 // record parses one line and appends its fields to the chunk.
@@ -197,14 +192,14 @@ func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 	s.row++
 	known := len(s.keys)
 	s.parser.reset(s, c, int(rec.Start), int(rec.End))
-	if fault, ok := s.parser.object(); !ok {
-		if fault.Class == classSyntax {
+	if !s.parser.object() {
+		if s.parser.fault.Class == classSyntax {
 			s.truncateKeys(known) // a malformed line defines no columns
 		}
 		if c.FaultDetails == nil {
 			c.FaultDetails = map[int32]csvscan.FaultDetail{}
 		}
-		c.FaultDetails[int32(len(c.Records))] = fault
+		c.FaultDetails[int32(len(c.Records))] = s.parser.fault
 		rec.Fault = csvscan.FaultCustom
 		return
 	}

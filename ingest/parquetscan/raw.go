@@ -3,8 +3,7 @@ package parquetscan
 import (
 	"bytes"
 	"encoding/json"
-	"strconv"
-	"unicode/utf8"
+	"fmt"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/schema"
@@ -46,27 +45,15 @@ func (s *Scanner) appendValue(out, cell []byte, some bool, t schema.Type) []byte
 // appendJSON appends a JSON string, preserving invalid UTF-8.
 func appendJSON(out, text []byte) []byte {
 	out = append(out, '"')
-	for len(text) > 0 {
-		c := text[0]
-		if c >= utf8.RuneSelf {
-			_, n := utf8.DecodeRune(text)
-			out, text = append(out, text[:n]...), text[n:]
-			continue
-		}
-
+	for _, c := range text {
 		switch {
 		case c == '"' || c == '\\':
 			out = append(out, '\\', c)
 		case c < ' ':
-			out = append(out, `\u00`...)
-			if c < 16 {
-				out = append(out, '0')
-			}
-			out = strconv.AppendUint(out, uint64(c), 16)
+			out = fmt.Appendf(out, `\u%04x`, c)
 		default:
 			out = append(out, c)
 		}
-		text = text[1:]
 	}
 	return append(out, '"')
 }

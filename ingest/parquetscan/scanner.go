@@ -114,9 +114,6 @@ func (s *Scanner) Refused() []segment.UnsupportedColumn { return s.f.Unsupported
 // Overhead returns the bytes that belong to no row: magic, footer, indexes, filters and unread columns.
 func (s *Scanner) Overhead() int64 { return s.size - s.all }
 
-// Rows returns the footer's row count.
-func (s *Scanner) Rows() int64 { return s.f.Rows() }
-
 // Offset returns the bytes attributed to the records returned so far.
 func (s *Scanner) Offset() int64 { return s.done }
 

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"strings"
 	"unicode/utf8"
 
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -29,27 +29,14 @@ const (
 type archive struct {
 	ctx      context.Context
 	body     *source.Reader
-	spool    *os.File
+	spool    *tempfile.File
 	budget   int64 // bytes that ReadAt may still read
 	expanded int64 // bytes decompressed from all members
 	files    []*zip.File
 	byName   map[string]*zip.File // in lower case
 }
 
-func openArchive(ctx context.Context, body *source.Reader, dir string) (*archive, error) {
-	spool, err := os.CreateTemp(dir, "spool-*")
-	if err != nil {
-		return nil, fmt.Errorf("create spool: %w", err)
-	}
-
-	a := &archive{ctx: ctx, body: body, spool: spool, budget: maxDirectoryBytes, byName: map[string]*zip.File{}}
-	if err := a.readDirectory(); err != nil {
-		a.close()
-		return nil, err
-	}
-	return a, nil
-}
-
+// readDirectory spools the body, and lists its files.
 func (a *archive) readDirectory() error {
 	size, err := io.Copy(a.spool, a.body)
 	if err != nil {
@@ -67,6 +54,7 @@ func (a *archive) readDirectory() error {
 	z.RegisterDecompressor(bzip2Method, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 
 	a.files, a.budget = z.File, math.MaxInt64
+	a.byName = map[string]*zip.File{}
 	for _, f := range a.files {
 		f.Name = normalizeName(f.Name)
 		a.byName[strings.ToLower(f.Name)] = f
@@ -123,11 +111,6 @@ func (a *archive) openFile(f *zip.File) (io.ReadCloser, error) {
 func damagedMember(name string, cause error) error {
 	return errs.New(errs.Invalid, "damaged", "%.100q in the archive is damaged: %s", name, cause.Error()).
 		WithHint("send the file again")
-}
-
-func (a *archive) close() {
-	a.spool.Close()
-	os.Remove(a.spool.Name())
 }
 
 // memberReader adds cancellation, the size limits and error codes to a member.

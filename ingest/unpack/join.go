@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/spreadsheet"
@@ -29,7 +29,7 @@ type joiner struct {
 	option string // member or sheet
 	names  []string
 
-	scratch *os.File // the current part
+	scratch *tempfile.File // the current part
 	out     lineWriter
 	first   *dialect.File
 	input   dialect.Config // of the first
@@ -42,15 +42,10 @@ type joiner struct {
 func (b *Body) join(
 	ctx context.Context, cfg *Config, option string, names []string, open func(int) (*Body, error),
 ) error {
-	joined, err := b.newSpool(cfg.TempDir)
-	if err != nil {
-		return err
-	}
+	joined := b.newSpool(cfg.TempDir)
 	j := &joiner{body: b, cfg: cfg, option: option, names: names}
 	j.out = lineWriter{to: bufio.NewWriterSize(joined, 64<<10), check: b.CheckSize}
-	if j.scratch, err = b.newSpool(cfg.TempDir); err != nil {
-		return err
-	}
+
 	if err := j.out.write([]byte(spreadsheet.ByteOrderMark)); err != nil { // overrides encoding=
 		return err
 	}
@@ -75,28 +70,20 @@ func (b *Body) join(
 		return err
 	}
 
-	if joined, err = j.unify(ctx, joined); err != nil {
+	joined, err := j.unify(ctx, joined)
+	if err != nil {
 		return err
 	}
 	b.warn("%s were read as one file, to which line numbers refer: %s",
 		plural.Count(len(names), option), list(j.starts))
 	b.Warnings = append(b.Warnings, j.notes...)
-	return b.descend(fromStart(joined), func() {})
+	return b.descend(joined.Reader())
 }
 
-func (b *Body) newSpool(dir string) (*os.File, error) {
-	f, err := os.CreateTemp(dir, "spool-*")
-	if err != nil {
-		return nil, fmt.Errorf("create spool: %w", err)
-	}
-	b.closers = append(b.closers, func() {
-		f.Close()
-		os.Remove(f.Name())
-	})
-	return f, nil
+func (j *joiner) clearScratch() {
+	j.scratch.Close()
+	j.scratch = j.body.newSpool(j.cfg.TempDir)
 }
-
-func fromStart(f *os.File) io.Reader { return io.NewSectionReader(f, 0, math.MaxInt64) }
 
 func (j *joiner) note(format string, args ...any) {
 	const maxNotes = 100
@@ -113,10 +100,8 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 	if err != nil {
 		return err
 	}
-	if err := j.scratch.Truncate(0); err != nil {
-		return err
-	}
-	if _, err := io.Copy(io.NewOffsetWriter(j.scratch, 0), part); err != nil {
+	j.clearScratch()
+	if _, err := io.Copy(j.scratch, part); err != nil {
 		return err
 	}
 	file, evidence, err := j.examine(ctx, input)
@@ -149,7 +134,7 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 		return j.copyRows(file)
 	}
 	j.recordPart(file, evidence)
-	text, err := source.NewText(fromStart(j.scratch), source.Charset(file.Dialect.Charset), "")
+	text, err := source.NewText(j.scratch.Reader(), source.Charset(file.Dialect.Charset), "")
 	if err != nil {
 		return err
 	}
@@ -159,15 +144,11 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 // examine finds the layout, charset and trailer of the current part, as a load of it alone would.
 func (j *joiner) examine(ctx context.Context, input dialect.Config) (*dialect.File, *infer.Evidence, error) {
 	if input.Format == source.Parquet {
-		info, err := j.scratch.Stat()
-		if err != nil {
-			return nil, nil, fmt.Errorf("stat spool: %w", err)
-		}
-		file, err := dialect.OpenParquet(ctx, io.NewSectionReader(j.scratch, 0, info.Size()), input)
+		file, err := dialect.OpenParquet(ctx, j.scratch.Reader(), input)
 		return file, &infer.Evidence{}, err
 	}
 
-	file, err := dialect.Open(source.NewReadAhead(ctx, fromStart(j.scratch), io.Discard), input)
+	file, err := dialect.Open(source.NewReadAhead(ctx, j.scratch.Reader(), io.Discard), input)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -73,7 +73,7 @@ func (j *joiner) notationsDiffer() bool {
 }
 
 // unify returns the joined file in one notation.
-func (j *joiner) unify(ctx context.Context, joined *os.File) (*os.File, error) {
+func (j *joiner) unify(ctx context.Context, joined *tempfile.File) (*tempfile.File, error) {
 	for j.notationsDiffer() {
 		if j.first.IsJSON() {
 			return nil, j.errNotation("JSON Lines must share one")
@@ -142,11 +142,9 @@ func (j *joiner) errNotation(why string) error {
 }
 
 // respell writes the joined file to the scratch file, in the common notation.
-func (j *joiner) respell(ctx context.Context, joined *os.File) error {
-	if err := j.scratch.Truncate(0); err != nil {
-		return err
-	}
-	file, err := dialect.Open(source.NewReadAhead(ctx, fromStart(joined), io.Discard), j.input)
+func (j *joiner) respell(ctx context.Context, joined *tempfile.File) error {
+	j.clearScratch()
+	file, err := dialect.Open(source.NewReadAhead(ctx, joined.Reader(), io.Discard), j.input)
 	if err != nil {
 		return err
 	}
@@ -154,7 +152,7 @@ func (j *joiner) respell(ctx context.Context, joined *os.File) error {
 	reader := rows.Scan(ctx, file)
 	defer reader.Close()
 
-	out := &patcher{from: bufio.NewReader(fromStart(joined)), to: bufio.NewWriter(io.NewOffsetWriter(j.scratch, 0))}
+	out := &patcher{from: bufio.NewReader(joined.Reader()), to: bufio.NewWriter(j.scratch)}
 	spellings, later := make([]convert.Spelling, file.Width), j.parts
 	for {
 		chunk, err := reader.Next()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -100,7 +101,7 @@ func (b *Body) extract(ctx context.Context, cfg *Config) error {
 			b.warn("%s", NextPageWarning)
 		}
 	}
-	return b.descend(bundle, func() {})
+	return b.descend(bundle)
 }
 
 // NextPageWarning says that an upload has only the first part of a search's results.
@@ -117,11 +118,10 @@ func (c *Config) readsMembersOfBundles() bool {
 }
 
 func (b *Body) unzip(ctx context.Context, cfg *Config) error {
-	a, err := openArchive(ctx, b.Reader, cfg.TempDir)
-	if err != nil {
+	a := &archive{ctx: ctx, body: b.Reader, spool: b.newSpool(cfg.TempDir), budget: maxDirectoryBytes}
+	if err := a.readDirectory(); err != nil {
 		return err
 	}
-	b.closers = append(b.closers, a.close)
 
 	switch {
 	case a.has("xl/workbook.bin"):
@@ -140,6 +140,13 @@ func (b *Body) unzip(ctx context.Context, cfg *Config) error {
 		return b.listMembers(ctx, a, cfg)
 	}
 	return b.openMembers(ctx, a, cfg)
+}
+
+// newSpool returns a temporary file that lasts as long as the body.
+func (b *Body) newSpool(dir string) *tempfile.File {
+	f := tempfile.New(dir)
+	b.closers = append(b.closers, f.Close)
+	return f
 }
 
 func unsupported(what, hint string) error {
@@ -177,7 +184,8 @@ func (b *Body) readMember(a *archive, member *zip.File) error {
 	if err != nil {
 		return err
 	}
-	return b.descend(r, func() { r.Close() })
+	b.closers = append(b.closers, func() { r.Close() })
+	return b.descend(r)
 }
 
 func (b *Body) warn(format string, args ...any) {
@@ -203,8 +211,7 @@ func (b *Body) input(cfg *Config) (input dialect.Config, err error) {
 }
 
 // descend replaces the body with content that was extracted from it.
-func (b *Body) descend(content io.Reader, release func()) error {
-	b.closers = append(b.closers, release)
+func (b *Body) descend(content io.Reader) error {
 	inner, err := b.OpenNested(content)
 	if err != nil {
 		return err

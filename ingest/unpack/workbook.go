@@ -76,7 +76,7 @@ func (b *Body) openWorkbook(ctx context.Context, a *archive, cfg *Config) error 
 
 func (b *Body) readSheet(s *spreadsheet.Sheet) error {
 	b.Container = dialect.Container{Sheet: true, TextFields: s.TextFields(), Spans: s.Spans()}
-	return b.descend(s.CSV(b.decimal), func() {})
+	return b.descend(s.CSV(b.decimal))
 }
 
 // open returns a sheet as a body of its own.

@@ -2,6 +2,7 @@ package pollute
 
 import (
 	"math/rand/v2"
+	"slices"
 	"sort"
 	"strings"
 )
@@ -49,14 +50,9 @@ func pickKinds(all []kind, r *rand.Rand, n int) []kind {
 
 // groupOrder ranks groups by dependency: quoting depends on the delimiter, and a title's padding on the columns.
 func groupOrder(group string) int {
-	for i, g := range []string{
+	return slices.Index([]string{
 		"charset", "delimiter", "line end", "number", "date", "value", "header", "quote", "row", "top", "bottom",
-	} {
-		if g == group {
-			return i
-		}
-	}
-	return -1
+	}, group)
 }
 
 func nameOf(list []kind) string {

@@ -2,8 +2,10 @@ package pollute
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"unicode/utf16"
 )
@@ -140,9 +142,7 @@ func (f *file) table() string {
 func (f *file) reorder(c *Case) {
 	flip := func(s, sep string) string {
 		parts := strings.Split(s, sep)
-		for i, j := 0, len(parts)-1; i < j; i, j = i+1, j-1 {
-			parts[i], parts[j] = parts[j], parts[i]
-		}
+		slices.Reverse(parts)
 		return strings.Join(parts, sep)
 	}
 	c.Table = flip(c.Table, ", ")
@@ -174,33 +174,25 @@ func (f *file) write(x field) string {
 }
 
 // encode converts text to the file's charset.
-func (f *file) encode(text string) []byte {
-	switch f.charset {
-	case "utf-16le", "utf-16be":
-		var out []byte
-		if f.bom {
-			text = "\ufeff" + text
-		}
-		for _, u := range utf16.Encode([]rune(text)) {
-			if f.charset == "utf-16le" {
-				out = append(out, byte(u), byte(u>>8))
-			} else {
-				out = append(out, byte(u>>8), byte(u))
-			}
-		}
-		return out
-	case "windows-1252":
-		var out []byte
-		for _, r := range text {
-			out = append(out, byte(r)) // the text is Latin-1 only
-		}
-		return out
-	}
-
-	if f.bom {
+func (f *file) encode(text string) (out []byte) {
+	if f.bom && f.charset != "windows-1252" {
 		text = "\ufeff" + text
 	}
-	return []byte(text)
+	if !strings.HasPrefix(f.charset, "utf-16") && f.charset != "windows-1252" {
+		return []byte(text)
+	}
+
+	for _, u := range utf16.Encode([]rune(text)) {
+		switch f.charset {
+		case "utf-16le":
+			out = binary.LittleEndian.AppendUint16(out, u)
+		case "utf-16be":
+			out = binary.BigEndian.AppendUint16(out, u)
+		default:
+			out = append(out, byte(u)) // the text is Latin-1 only
+		}
+	}
+	return out
 }
 
 // Mutate corrupts a file in one to four places by flipping, deleting, duplicating or moving bytes, or misplacing

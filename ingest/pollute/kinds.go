@@ -233,41 +233,25 @@ func dateKinds() []kind {
 }
 
 func rowKinds() []kind {
-	corrupt := func(rows []int, how func(f *file) func(string) string) func(f *file) {
+	// corrupt rewrites some lines by a template, in which LINE is the line, | the delimiter and ' the quote.
+	corrupt := func(template string, rows ...int) func(f *file) {
 		return func(f *file) {
 			for _, i := range rows {
-				f.bad[i] = how(f)
+				f.bad[i] = func(line string) string {
+					return strings.NewReplacer("LINE", line, "|", f.delimiter, "'", f.quote).Replace(template)
+				}
 			}
 		}
 	}
+
 	return []kind{
-		{name: "short rows", apply: corrupt([]int{3, 17, 18}, func(f *file) func(string) string {
-			return func(s string) string { return "77" + f.delimiter + "x" + f.delimiter + "y" }
-		})},
-		{name: "long rows", apply: corrupt([]int{5, 20}, func(f *file) func(string) string {
-			return func(s string) string { return s + f.delimiter + "x" + f.delimiter + "y" }
-		})},
-		{name: "growing width", apply: corrupt([]int{30, 31, 32}, func(f *file) func(string) string {
-			return func(s string) string { return s + f.delimiter + "x" }
-		})},
-		{name: "stray quotes", apply: corrupt([]int{6, 21}, func(f *file) func(string) string {
-			return func(s string) string { return f.quote + "a" + f.quote + "b" + f.delimiter + "c" }
-		})},
-		{
-			name: "NUL bytes",
-			apply: corrupt([]int{9}, func(f *file) func(string) string {
-				return func(s string) string { return s + "\x00" }
-			}),
-		},
-		{
-			name: "bytes of no charset",
-			apply: corrupt([]int{9, 10}, func(f *file) func(string) string {
-				return func(s string) string { return s + "\xff" }
-			}),
-		},
-		{name: "a quote never closed", apply: corrupt([]int{12}, func(f *file) func(string) string {
-			return func(s string) string { return f.quote + "open" + f.delimiter + s }
-		})},
+		{name: "short rows", apply: corrupt("77|x|y", 3, 17, 18)},
+		{name: "long rows", apply: corrupt("LINE|x|y", 5, 20)},
+		{name: "growing width", apply: corrupt("LINE|x", 30, 31, 32)},
+		{name: "stray quotes", apply: corrupt("'a'b|c", 6, 21)},
+		{name: "NUL bytes", apply: corrupt("LINE\x00", 9)},
+		{name: "bytes of no charset", apply: corrupt("LINE\xff", 9, 10)},
+		{name: "a quote never closed", apply: corrupt("'open|LINE", 12)},
 		{name: "blank lines", apply: func(f *file) { f.blanks[4], f.blanks[19] = 1, 3 }},
 		{name: "a delimiter at every end", apply: func(f *file) { f.trailingDelimiter = true }},
 	}
@@ -278,6 +262,7 @@ func valueKinds() []kind {
 		return func(f *file) { f.cols = addColumn(f.cols, name, typ, write) }
 	}
 	same := func(s string) (string, string) { return s, s }
+
 	return []kind{
 		{name: "NULL words declared", apply: func(f *file) {
 			f.options["null"] = "NULL,NA"

@@ -84,18 +84,10 @@ func objects(kinds []string, seed uint64) Case {
 }
 
 func (f *objectFile) encode() []byte {
-	text := f.out.String()
-	if f.has["mark"] || f.has["utf-16le"] {
-		text = "\ufeff" + text
+	if f.has["utf-16le"] {
+		return (&file{charset: "utf-16le", bom: true}).encode(f.out.String())
 	}
-	if !f.has["utf-16le"] {
-		return []byte(text)
-	}
-	var out []byte
-	for _, u := range utf16.Encode([]rune(text)) {
-		out = append(out, byte(u), byte(u>>8))
-	}
-	return out
+	return (&file{bom: f.has["mark"]}).encode(f.out.String())
 }
 
 // row writes one line, possibly a corrupt one.

@@ -1,6 +1,7 @@
 package respell
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -8,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/fhir"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // chooseSystem sets Systems and OtherSystems. Unless the source's system is declared or recorded, it is the only one
@@ -92,15 +93,12 @@ func describeSystem(system string) string {
 
 func askOfSystem(systems []string) error {
 	const maxAnswers = 10
-	var answers strings.Builder
+	var answers []infer.Reading
 	for _, system := range systems[:min(len(systems), maxAnswers)] {
-		name := strings.Join(strings.Fields(system), " ")
-		if name == "" {
-			name = dialect.NoFHIRSystem
-		}
-		fmt.Fprintf(&answers, "\n  fhir_system=%.200s -> %s", name, describeSystem(system))
+		name := fmt.Sprintf("%.200s", cmp.Or(strings.Join(strings.Fields(system), " "), dialect.NoFHIRSystem))
+		answers = append(answers, infer.Reading{Option: "fhir_system", Value: name, Effect: describeSystem(system)})
 	}
-	return errs.New(errs.Meaning, "ambiguous-file", "the file identifies patients in %d systems, and does not say "+
-		"which has this source's patient numbers; nothing was loaded%s", len(systems), answers.String()).
+	return infer.Ask(fmt.Sprintf("the file identifies patients in %d systems, and does not say which has this "+
+		"source's patient numbers", len(systems)), answers...).
 		WithHint("send the file again with the system of the numbers under which patients opt out and are erased")
 }

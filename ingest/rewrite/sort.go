@@ -101,11 +101,8 @@ func (rw *Rewriter) SortSpec(ctx context.Context, t *schema.Table) (pieces.Spec,
 }
 
 func (rw *Rewriter) driveSort(ctx context.Context, input json.RawMessage) (any, error) {
-	var table uint32
-	if err := json.Unmarshal(input, &table); err != nil {
-		return nil, err
-	}
-	if err := pieces.Of(ctx).Claim(func(c *catalog.Claim) { c.Table, c.Patches = table, true }); err != nil {
+	table, err := claimForPatches(ctx, input)
+	if err != nil {
 		return nil, err
 	}
 
@@ -140,6 +137,14 @@ func (rw *Rewriter) driveSort(ctx context.Context, input json.RawMessage) (any, 
 			return out, err
 		}
 	}
+}
+
+// claimForPatches claims the table whose ID is the input of a job.
+func claimForPatches(ctx context.Context, input json.RawMessage) (table uint32, _ error) {
+	if err := json.Unmarshal(input, &table); err != nil {
+		return 0, err
+	}
+	return table, pieces.Of(ctx).Claim(func(c *catalog.Claim) { c.Table, c.Patches = table, true })
 }
 
 // maxSortPasses ends a job that other changes keep overtaking. What it leaves shows in the table's sort status.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -33,12 +31,9 @@ func (rw *Rewriter) CheckFilters(ctx context.Context, table string) (*schema.Tab
 }
 
 // driveFilters rewrites the live segments that lack a subject filter. Its input is the table's ID.
-func (rw *Rewriter) driveFilters(ctx context.Context, input json.RawMessage) (_ any, err error) {
-	var table uint32
-	if err := json.Unmarshal(input, &table); err != nil {
-		return nil, err
-	}
-	if err := pieces.Of(ctx).Claim(func(c *catalog.Claim) { c.Table, c.Patches = table, true }); err != nil {
+func (rw *Rewriter) driveFilters(ctx context.Context, input json.RawMessage) (any, error) {
+	table, err := claimForPatches(ctx, input)
+	if err != nil {
 		return nil, err
 	}
 

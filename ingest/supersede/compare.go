@@ -2,6 +2,7 @@ package supersede
 
 import (
 	"context"
+	"sort"
 
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
@@ -229,13 +230,5 @@ func (c *Comparison) addInputs(rows Rows, r role) []*input {
 }
 
 func (c *Comparison) inputAt(position int64) *input {
-	lo, hi := 0, len(c.inputs)
-	for hi-lo > 1 {
-		if mid := (lo + hi) / 2; c.inputs[mid].first <= position {
-			lo = mid
-		} else {
-			hi = mid
-		}
-	}
-	return c.inputs[lo]
+	return c.inputs[sort.Search(len(c.inputs), func(i int) bool { return c.inputs[i].first > position })-1]
 }

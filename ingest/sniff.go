@@ -82,21 +82,21 @@ func sniffJSON(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffe
 }
 
 func sniffPass(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, *dialect.File, error) {
-	sampler := dialect.NewSampler(body)
-	file, err := dialect.Open(source.NewReadAhead(ctx, sampler, io.Discard), cfg)
+	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), cfg)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer file.Close()
 
+	sample := file.Sampler()
 	s, err := sniffFile(ctx, file)
 	if err != nil {
 		return nil, nil, err
 	}
 	s.Warnings = append(s.Warnings, file.PathWarnings()...)
-	s.Sample, err = sampler.Rows(file)
+	s.Sample = sample()
 	s.Sample = s.Sample[:min(int64(len(s.Sample)), s.Records)] // without the trailer
-	return s, file, err
+	return s, file, nil
 }
 
 func sniffParquet(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, error) {

@@ -141,14 +141,14 @@ func (d *Diagnosis) addAlterations(r *Remedy, column schema.Column, m *misfits, 
 		}
 	}
 
-	addCompanion := func(role convert.Role, cells int64) {
+	addCompanion := func(role schema.Role, cells int64) {
 		if name := column.Name + string(role); cells > 0 && d.table.Column(name) < 0 {
 			r.Alterations = append(r.Alterations, Alteration{Column: name, Type: schema.TypeVarchar, Add: true})
 			r.Kept += cells
 		}
 	}
-	addCompanion(convert.ComparatorRole, m.limits)
-	hasRoom := d.table.Column(convert.TextRole.Name(column.Name)) >= 0 || convert.GainsCompanions(d.table)
+	addCompanion(schema.ComparatorRole, m.limits)
+	hasRoom := d.table.Column(schema.TextRole.Name(column.Name)) >= 0 || convert.GainsCompanions(d.table)
 	switch {
 	case m.words+m.others > 0 && hasRoom && !d.file.Dialect.KeepOddCells:
 		r.Options["odd_cells"] = "keep"
@@ -156,6 +156,6 @@ func (d *Diagnosis) addAlterations(r *Remedy, column schema.Column, m *misfits, 
 		r.Caveats = append(r.Caveats, fmt.Sprintf("odd_cells=keep stores what column %q cannot read as text; first "+
 			"check that the file has the right column there", column.Name))
 	case m.words < records: // nothing but words is more likely the wrong column
-		addCompanion(convert.TextRole, m.words)
+		addCompanion(schema.TextRole, m.words)
 	}
 }

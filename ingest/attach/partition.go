@@ -97,13 +97,7 @@ func decimalFor(texts []string) (schema.Type, bool) {
 		}
 	}
 
-	switch {
-	case !some || whole+scale > decimal.MaxDigits:
-		return schema.Type{}, false
-	case whole+scale > schema.MaxInt64Digits:
-		return schema.DecimalType(decimal.MaxDigits, scale), true
-	}
-	return schema.DecimalType(schema.MaxInt64Digits, scale), true
+	return convert.DecimalFor(whole, scale), some && whole+scale <= decimal.MaxDigits
 }
 
 // mergesSpellings reports whether two different texts are the same number, as the codes 250.0 and 250.00 are.

@@ -195,22 +195,13 @@ func integerParser(kind schema.Kind) func([]byte) (int64, Reason) {
 	}
 }
 
+// intRange returns the range of an integer kind of at most 32 bits.
 func intRange(k schema.Kind) (lo, hi int64) {
-	switch k {
-	case schema.Int8:
-		return -1 << 7, 1<<7 - 1
-	case schema.Int16:
-		return -1 << 15, 1<<15 - 1
-	case schema.Int32:
-		return -1 << 31, 1<<31 - 1
-	case schema.Uint8:
-		return 0, 1<<8 - 1
-	case schema.Uint16:
-		return 0, 1<<16 - 1
-	case schema.Uint32:
-		return 0, 1<<32 - 1
+	if k >= schema.Uint8 {
+		return 0, 1<<(8<<(k-schema.Uint8)) - 1
 	}
-	panic("BUG: convert: no range for integer kind")
+	half := int64(1) << (8<<(k-schema.Int8) - 1)
+	return -half, half - 1
 }
 
 func holdsIntegers(t schema.Type) bool { return t.IsExact() && t.Scale == 0 }

@@ -83,7 +83,7 @@ func form(ch *csvscan.Chunk, rec *csvscan.Record, width int, dirty bool, rules *
 		return InvalidUTF8
 	case int(rec.Fields) < width:
 		return FieldsFew
-	case int(rec.Fields) > width && !(rules.Ends && endsWithDelimiter(ch, rec, width)):
+	case int(rec.Fields) > width && !(rules.Ends && ch.EndsWithDelimiter(rec, width)):
 		return FieldsMany
 	case tooLong(ch, rec, rules.MaxCell):
 		return CellTooLong
@@ -93,22 +93,6 @@ func form(ch *csvscan.Chunk, rec *csvscan.Record, width int, dirty bool, rules *
 
 // tooLong reports whether a field exceeds the limit.
 func tooLong(ch *csvscan.Chunk, rec *csvscan.Record, limit int) bool {
-	if limit <= 0 || int(rec.End-rec.Start) <= limit {
-		return false
-	}
-	for _, f := range ch.Row(rec) {
-		if int(f.End()-f.Start) > limit {
-			return true
-		}
-	}
-	return false
-}
-
-// endsWithDelimiter reports whether a record has one surplus field, empty and unquoted.
-func endsWithDelimiter(ch *csvscan.Chunk, rec *csvscan.Record, width int) bool {
-	if int(rec.Fields) != width+1 || rec.Fields > csvscan.MaxFields {
-		return false
-	}
-	f := ch.Row(rec)[width]
-	return f.End() == f.Start && !f.Quoted()
+	return limit > 0 && int(rec.End-rec.Start) > limit &&
+		slices.ContainsFunc(ch.Row(rec), func(f csvscan.Field) bool { return len(ch.Bytes(f)) > limit })
 }

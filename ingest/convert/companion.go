@@ -6,15 +6,6 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Role is the purpose of a companion column.
-type Role = schema.Role
-
-// The roles.
-const (
-	ComparatorRole = schema.ComparatorRole
-	TextRole       = schema.TextRole
-)
-
 // Companion is a VARCHAR column that holds what the type of its base column cannot:
 //
 //	cell      crp    crp__comparator   crp__text
@@ -23,7 +14,7 @@ const (
 //	pending   NULL   NULL              pending
 type Companion struct {
 	Column, Base int
-	Role         Role
+	Role         schema.Role
 }
 
 // GainsCompanions reports whether a load may add companions to a table. One that widens its types makes room for limits
@@ -39,7 +30,7 @@ func (c *Converter) companion(ch *csvscan.Chunk, rows []rowRef, k Companion, bas
 	v.Valid = reuse(c, len(rows), func(o *batch.Vector) []byte { return o.Valid })
 	v.Off[0] = 0
 
-	field, isText := uint32(c.plan.Fields[k.Base]), k.Role == TextRole
+	field, isText := uint32(c.plan.Fields[k.Base]), k.Role == schema.TextRole
 	for i, row := range rows {
 		switch f, null := ch.Fields[row.first+field], base.IsNull(i); {
 		case isText && null:

@@ -131,7 +131,7 @@ type conventions struct {
 }
 
 // conventions polls the fields that hold mostly numbers or dates. 1,2 in a text column is a list, and proves nothing.
-func (n *Inference) conventions(targets []Target, lineOffset int64) *conventions {
+func (n *Inference) conventions(targets []Target) *conventions {
 	c := &conventions{}
 	for field := range n.evidence {
 		e, t := &n.evidence[field], &targets[field]
@@ -144,14 +144,11 @@ func (n *Inference) conventions(targets []Target, lineOffset int64) *conventions
 		switch {
 		case e.Sieved && e.mostlyWords():
 		case e.count(classNumber) > half && !isText:
-			p := e.pointProof()
-			p.Line += lineOffset
-			c.point.add(p, t.Prior.Point, field, t.Name, e.count(classNumber))
+			c.point.add(e.pointProof(), t.Prior.Point, field, t.Name, e.count(classNumber))
 			c.bareNumbers = c.bareNumbers || e.Bare
 		case e.count(classLocalDate) > half:
 			layout := e.mainLayout()
 			p := e.orderProof(layout)
-			p.Line += lineOffset
 			c.order.add(p, t.priorOrder(layout), field, t.Name, e.dates().Count)
 			c.layoutOrder[layout].add(p, t.priorOrder(layout), field, t.Name, e.dates().Count)
 		}
@@ -184,7 +181,7 @@ func (n *Inference) ProvesDefaults(targets []Target, decisions []Decision) bool 
 		needDates = needDates || t.IsTemporal()
 		sawDates = sawDates || t.IsTemporal() && e.dates().Count > 0
 	}
-	sawPoint := n.rules.Point != 0 || n.conventions(targets, 0).point.without(-1).value == '.'
+	sawPoint := n.rules.Point != 0 || n.conventions(targets).point.without(-1).value == '.'
 	return (sawPoint || !needPoint) && (sawDates || !needDates)
 }
 

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -147,29 +148,16 @@ func (c *Converter) hashColumns(r *Result) {
 
 // drop moves the rows with a bad cell to the rejects, in record order with those found before.
 func (c *Converter) drop(b *batch.Batch, rows []rowRef, r *Result) *batch.Batch {
-	var found []Reject
 	b.Sel = make([]int32, 0, len(rows))
 	for i, why := range c.why {
 		if why == OK {
 			b.Sel = append(b.Sel, int32(i))
 			continue
 		}
-		found = append(found, Reject{Record: rows[i].record, Column: c.where[i], Reason: why})
+		r.Rejects = append(r.Rejects, Reject{Record: rows[i].record, Column: c.where[i], Reason: why})
 	}
-	r.Rejects = mergeRejects(r.Rejects, found)
+	slices.SortFunc(r.Rejects, func(a, b Reject) int { return cmp.Compare(a.Record, b.Record) })
 	return b.Compact()
-}
-
-func mergeRejects(a, b []Reject) []Reject {
-	out := make([]Reject, 0, len(a)+len(b))
-	for len(a) > 0 && len(b) > 0 {
-		if a[0].Record < b[0].Record {
-			out, a = append(out, a[0]), a[1:]
-		} else {
-			out, b = append(out, b[0]), b[1:]
-		}
-	}
-	return append(append(out, a...), b...)
 }
 
 // column converts one column of the rows and reports whether any cell was bad.

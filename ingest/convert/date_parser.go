@@ -82,7 +82,7 @@ func reasonOf(status timefmt.Status) Reason {
 
 func (m *moment) setClock(c *timefmt.Clock) {
 	timeOfDay := c.TimeOfDay()
-	m.wall = civilDays(c.Year, c.Month, c.Day)*timefmt.MicrosPerDay + timeOfDay
+	m.wall = c.Days()*timefmt.MicrosPerDay + timeOfDay
 	m.offset, m.hasOffset = c.Offset, c.HasOffset
 	m.day = uint8(c.Day)
 	m.hasTime = timeOfDay != 0

@@ -95,9 +95,9 @@ const (
 )
 
 // Columns decides every field as a new column.
-func (n *Inference) Columns() []Decision { return n.Decide(make([]Target, len(n.evidence)), 0) }
+func (n *Inference) Columns() []Decision { return n.Decide(make([]Target, len(n.evidence))) }
 
-// Decide chooses a type and form for each field, given its target. It adds lineOffset to line numbers.
+// Decide chooses a type and form for each field, given its target.
 //
 // A field's own cells come first. Where they are ambiguous, it follows the source's record, and then the other
 // fields. In
@@ -107,23 +107,20 @@ func (n *Inference) Columns() []Decision { return n.Decide(make([]Target, len(n.
 //	28/11/1961;03/02/2025;80,2;987
 //
 // born proves day first and weight the decimal comma, so taken is 1 February and count is 1234.
-func (n *Inference) Decide(targets []Target, lineOffset int64) []Decision {
-	file := n.conventions(targets, lineOffset)
+func (n *Inference) Decide(targets []Target) []Decision {
+	file := n.conventions(targets)
 	out := make([]Decision, len(n.evidence))
 	for field := range out {
 		e := &n.evidence[field]
-		d := decider{target: &targets[field], rules: &n.rules, field: field, file: file}
-		d.e.merge(e, -lineOffset)
+		d := decider{e: *e, target: &targets[field], rules: &n.rules, field: field, file: file}
 		if n.rules.Thousands != 0 && (d.e.Hint == LooksGrouped || d.e.Hint == LooksComma) {
 			d.e.Hint = LooksMixed // the option that these hints ask for has been given
 		}
-		if d.missesFlags() && e.Flagged.Line == e.Classes[classWord].Line {
+		if d.missesFlags() && e.Classes[traitFlagged].Line == e.Classes[classWord].Line {
 			d.e.Hint = LooksFlagged
 		}
-		d.out = Decision{Type: schema.TypeVarchar, Values: e.except().Count, Nulls: e.nulls, Cell: e.example}
-		if e.exampleLine > 0 {
-			d.out.Line = e.exampleLine + lineOffset
-		}
+		d.out = Decision{Type: schema.TypeVarchar, Values: e.except().Count, Nulls: e.nulls}
+		d.out.Cell, d.out.Line = e.example, e.exampleLine
 		d.decide()
 		d.out.Partial = d.out.Partial || n.misreadFlags
 		if d.isNew() || d.target.Type.IsTemporal() {

@@ -346,7 +346,7 @@ func (d *decider) keepComparators() {
 	if d.out.Form.Comparator && censored.Count > 0 {
 		d.warn("cells", "comparator", censored.Line, "has %s with a comparison sign such as < or > (first in line "+
 			"%d): the limit is stored as the value, and the sign in column %q",
-			plural.Count(censored.Count, "number"), censored.Line, t.Name+string(ComparatorRole))
+			plural.Count(censored.Count, "number"), censored.Line, t.Name+string(schema.ComparatorRole))
 		d.routineIfExisting()
 	}
 }

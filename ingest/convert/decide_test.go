@@ -8,12 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/testtier"
 	"github.com/assaydb/assay/storage/timefmt"
-	"github.com/google/go-cmp/cmp"
 )
 
 var samePattern = cmp.Comparer(func(a, b *timefmt.Pattern) bool { return a == b })
@@ -43,12 +44,12 @@ func readBack(t *testing.T, ch *csvscan.Chunk, flat bool) ([][]string, []convert
 		p.Forms = append(p.Forms, d.Form, convert.Form{}, convert.Form{})
 		if d.Form.Comparator {
 			p.Companions = append(p.Companions, convert.Companion{
-				Column: 3*field + 1, Base: 3 * field, Role: convert.ComparatorRole,
+				Column: 3*field + 1, Base: 3 * field, Role: schema.ComparatorRole,
 			})
 		}
 		if d.Form.KeepText {
 			p.Companions = append(p.Companions, convert.Companion{
-				Column: 3*field + 2, Base: 3 * field, Role: convert.TextRole,
+				Column: 3*field + 2, Base: 3 * field, Role: schema.TextRole,
 			})
 		}
 	}

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"bytes"
 	"math"
 	"strconv"
 	"unsafe"
@@ -107,13 +108,7 @@ func doubleWord(neg bool, b []byte) (float64, Reason) {
 
 func doubleSlow(b []byte, point byte) (float64, Reason) {
 	if point != '.' {
-		c := append([]byte(nil), b...)
-		for i := range c {
-			if c[i] == point {
-				c[i] = '.'
-			}
-		}
-		b = c
+		b = bytes.Replace(b, []byte{point}, []byte{'.'}, 1)
 	}
 
 	f, err := strconv.ParseFloat(unsafe.String(unsafe.SliceData(b), len(b)), 64)
@@ -130,28 +125,13 @@ func doubleSlow(b []byte, point byte) (float64, Reason) {
 
 // isZero reports whether a number's digits before the exponent are all zeros.
 func isZero(b []byte) bool {
-	for _, c := range b {
-		switch {
-		case c == 'e' || c == 'E':
-			return true
-		case c-'1' <= 8:
-			return false
-		}
-	}
-	return true
+	rest := bytes.TrimLeft(b, "+-0.")
+	return len(rest) == 0 || rest[0]|0x20 == 'e'
 }
 
-// foldEqual compares ASCII regardless of case; word is lower case.
+// foldEqual compares a cell with an ASCII word, regardless of case.
 func foldEqual(b []byte, word string) bool {
-	if len(b) != len(word) {
-		return false
-	}
-	for i, c := range b {
-		if c|0x20 != word[i] {
-			return false
-		}
-	}
-	return true
+	return len(b) == len(word) && bytes.EqualFold(b, []byte(word))
 }
 
 // ParseBool reads true, false, t, f, yes, no, y, n, 1 and 0 in any case.

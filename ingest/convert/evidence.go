@@ -52,13 +52,10 @@ const (
 	traitMisspelt      // a word that resembles a value: 5 mg, 01/01/25
 	traitUnderWhole    // <18
 	traitOverWhole     // >65
+	traitFlagged       // 5.9 H, which is a number if the field's flags are cut, and otherwise a word
 	classCount
 
 	firstTrait = traitInteger
-
-	// traitFlagged marks 5.9 H, which is a number if the field's flags are cut, and otherwise a word. It is counted in
-	// Evidence.Flagged, because the length of Evidence.Classes is part of the protocol.
-	traitFlagged = classCount
 )
 
 // Occurrence counts cells of one kind and locates the first.
@@ -95,11 +92,11 @@ type Evidence struct {
 	Bare    bool   // some number has no quotes
 	Precise bool   // some fraction has digits that a DOUBLE would lose
 
-	Lists       Occurrence // words like 16,18,45
-	Flagged     Occurrence // cells with traitFlagged
-	TwoWayWhole int        // like Whole, of examined cells like 1.234
-	Hundreds    bool       // some examined number is like 987 or 987,5
-	DateParts   [2]uint16  // bits for the numbers in dates with two readings
+	Lists Occurrence // words like 16,18,45
+
+	TwoWayWhole int       // like Whole, of examined cells like 1.234
+	Hundreds    bool      // some examined number is like 987 or 987,5
+	DateParts   [2]uint16 // bits for the numbers in dates with two readings
 
 	nulls       int64
 	example     string // the latest cell that widened the evidence
@@ -112,12 +109,6 @@ type Evidence struct {
 type Sample struct {
 	Cell string
 	Line int64
-}
-
-func (s *Sample) merge(other Sample, lineOffset int64) {
-	if other.Line -= lineOffset; other.Cell != "" && (s.Cell == "" || other.Line < s.Line) {
-		*s = other
-	}
 }
 
 // exactTally is the count up to which plain numbers are examined one by one, so that a few can be told from many.
@@ -155,8 +146,6 @@ func placeBit(scale int) uint64 { return 1 << min(scale, 63) }
 
 func (e *Evidence) has(c class) bool { return e.Classes[c].Count > 0 }
 
-func (e *Evidence) hasFlags() bool { return e.Flagged.Count > 0 }
-
 func (e *Evidence) count(c class) int64 { return e.Classes[c].Count }
 
 func (e *Evidence) sum(classes ...class) (o Occurrence) {
@@ -187,60 +176,21 @@ func (e *Evidence) present() (set classSet) {
 	for c := range classCount {
 		set.addIf(c, e.has(c))
 	}
-	set.addIf(traitFlagged, e.hasFlags())
 	return set
 }
 
-// merge adds the evidence of another part of the file, whose line numbers are lineOffset too high.
-func (e *Evidence) merge(other *Evidence, lineOffset int64) {
-	shifted := func(o Occurrence) Occurrence { return Occurrence{o.Count, o.Line - lineOffset} }
-	for c, o := range other.Classes {
-		e.Classes[c].add(shifted(o))
-	}
-	if other.has(classWord) && e.Classes[classWord].Line == shifted(other.Classes[classWord]).Line {
-		e.Hint = other.Hint
-	}
-	for i, o := range other.Dates {
-		e.addDate(dateReading(i), shifted(o))
-	}
-	for i, n := range other.Markers {
-		e.addMarker(i, n)
-	}
-
-	e.Whole = max(e.Whole, other.Whole)
-	e.Scale = [2]int{max(e.Scale[0], other.Scale[0]), max(e.Scale[1], other.Scale[1])}
-	e.Places |= other.Places
-	e.Lists.add(shifted(other.Lists))
-	e.Flagged.add(shifted(other.Flagged))
-	e.PowerWhole = max(e.PowerWhole, other.PowerWhole)
-	e.Identifiers.add(other.Identifiers)
-	e.Limits.add(other.Limits)
-	e.Sieved = e.Sieved || other.Sieved
-	e.nulls += other.nulls
-	e.TwoWay.merge(other.TwoWay, lineOffset)
-	e.Witness.merge(other.Witness, lineOffset)
-	e.Rounded.merge(other.Rounded, lineOffset)
-	e.Bare, e.Precise = e.Bare || other.Bare, e.Precise || other.Precise
-	e.shortDates = append(e.shortDates, other.shortDates...)
-	e.TwoWayWhole = max(e.TwoWayWhole, other.TwoWayWhole)
-	e.Hundreds = e.Hundreds || other.Hundreds
-	e.DateParts[0] |= other.DateParts[0]
-	e.DateParts[1] |= other.DateParts[1]
-	e.padded = e.padded || other.padded
-}
-
-func (e *Evidence) addDate(r dateReading, o Occurrence) {
+func (e *Evidence) addDate(r dateReading, line int64) {
 	if e.Dates == nil {
 		e.Dates = make([]Occurrence, dateReadings)
 	}
-	e.Dates[r].add(o)
+	e.Dates[r].add(Occurrence{1, line})
 }
 
-func (e *Evidence) addMarker(i int, n int64) {
+func (e *Evidence) addMarker(i int) {
 	if e.Markers == nil {
 		e.Markers = make([]int64, len(markers))
 	}
-	e.Markers[i] += n
+	e.Markers[i]++
 }
 
 type classSet uint64

@@ -66,7 +66,7 @@ func (n *Inference) SetFlagFields(fields []bool) {
 	before := n.rules
 	n.rules.FlagFields = fields
 	for field := range n.evidence {
-		if n.evidence[field].hasFlags() && before.cutsFlags(field) != n.rules.cutsFlags(field) {
+		if n.evidence[field].has(traitFlagged) && before.cutsFlags(field) != n.rules.cutsFlags(field) {
 			n.misreadFlags = true
 		}
 	}
@@ -74,14 +74,14 @@ func (n *Inference) SetFlagFields(fields []bool) {
 
 // missesFlags reports whether flags=cut would read some of the field's odd cells.
 func (d *decider) missesFlags() bool {
-	return d.e.hasFlags() && !d.rules.CutFlags && d.rules.MayHaveFlags(d.field)
+	return d.e.has(traitFlagged) && !d.rules.CutFlags && d.rules.MayHaveFlags(d.field)
 }
 
 // flagAdvice ends a remark on odd cells.
 const flagAdvice = "; flags=cut reads numbers that are followed by a flag, such as 5.9 H"
 
 func (d *decider) noteFlags() {
-	if flagged := d.e.Flagged; flagged.Count > 0 && d.rules.cutsFlags(d.field) {
+	if flagged := d.e.Classes[traitFlagged]; flagged.Count > 0 && d.rules.cutsFlags(d.field) {
 		d.warn("cells", "flags", flagged.Line, "has %s with a flag such as H or L (first in line %d), read without it",
 			plural.Count(flagged.Count, "number"), flagged.Line)
 		d.weigh(Routine)

@@ -2,6 +2,7 @@ package convert
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"math/bits"
 
@@ -12,6 +13,8 @@ import (
 type Inference struct {
 	// Sieve lets it pass over words. The caller must then heed Decision.Partial.
 	Sieve bool
+	// BaseLine is added to the line numbers of the records.
+	BaseLine int64
 
 	rules    Rules
 	rows     int64
@@ -107,7 +110,7 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 				previous, info = f, n.lookup(&k, n.caches[field], ch.Data, f)
 			}
 			e.Bare = e.Bare || info.classes.has(classNumber) && !n.inQuotes(ch.Data, cells[i])
-			e.add(info, cell, ch.Records[rows[i].record].Line)
+			e.add(info, cell, n.BaseLine+ch.Records[rows[i].record].Line)
 		}
 	}
 }
@@ -155,10 +158,8 @@ func (n *Inference) lookup(k *classifier, cache []cachedCell, data []byte, f csv
 
 // add counts one cell. Cells must arrive in file order.
 func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
-	if info.classes.has(traitFlagged) {
-		info.classes &^= 1 << traitFlagged
-		e.Flagged.add(Occurrence{1, line})
-		if number := cutFlag(trim(cell)); number != nil && info.classes.has(classNumber) {
+	if info.classes.has(traitFlagged) && info.classes.has(classNumber) {
+		if number := cutFlag(trim(cell)); number != nil {
 			cell = number
 		}
 	}
@@ -201,7 +202,7 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 			e.setExample(cell, line)
 		}
 	case set.has(classLocalDate):
-		e.addDate(info.date, Occurrence{1, line})
+		e.addDate(info.date, line)
 		e.sampleDate(info.date, cell, line)
 	case set.has(traitMisspelt):
 		e.sampleShortDate(cell)
@@ -210,7 +211,7 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 	case set.has(classIdentifier) && e.Identifiers != several:
 		e.Identifiers.add(varietyOf(cell))
 	case info.marker != 0:
-		e.addMarker(int(info.marker-1), 1)
+		e.addMarker(int(info.marker - 1))
 	}
 }
 
@@ -220,9 +221,9 @@ func (e *Evidence) addFirst(c class, cell []byte, line int64) {
 	case classWord:
 		e.Hint = hintOf(trim(cell))
 	case traitPointOrGroup, traitCommaOrGroup:
-		e.TwoWay.merge(Sample{string(trim(cell)), line}, 0)
+		e.TwoWay = cmp.Or(e.TwoWay, Sample{string(trim(cell)), line})
 	case traitComma, traitPointGroupsOnly:
-		e.Witness.merge(Sample{string(trim(cell)), line}, 0)
+		e.Witness = cmp.Or(e.Witness, Sample{string(trim(cell)), line})
 	}
 
 	// Only the first text widens the type; another kind of text does not.

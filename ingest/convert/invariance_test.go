@@ -26,7 +26,7 @@ func decideByChunks(t *testing.T, runs [][]string, target convert.Target) (d con
 			n.Observe(chunkOfColumns(t, [][]string{run}))
 		}
 		sieved = sieved || n.Evidence()[0].Sieved
-		if d = n.Decide([]convert.Target{target}, 0)[0]; !d.Partial {
+		if d = n.Decide([]convert.Target{target})[0]; !d.Partial {
 			break
 		}
 	}

@@ -1,37 +1,15 @@
 package convert
 
+import (
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
 const (
 	microsPerSecond = 1_000_000
 	secondsPerDay   = 86_400
 	dateBytes       = len("2006-01-02")
 )
-
-// civilDays returns the days from 1970-01-01 to a date of the proleptic Gregorian calendar (H. Hinnant,
-// days_from_civil).
-func civilDays(y, m, d int) int64 {
-	if m <= 2 {
-		y--
-		m += 12
-	}
-	era := y / 400 // y >= 0
-	yoe := y - era*400
-	doy := (153*(m-3)+2)/5 + d - 1
-	return int64(era)*146_097 + int64(yoe*365+yoe/4-yoe/100+doy) - 719_468
-}
-
-var monthDays = [...]int{0, 31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}
-
-func validDate(y, m, d int) Reason {
-	switch {
-	case y < 1 || y > 9999:
-		return YearRange
-	case m < 1 || m > 12 || d < 1 || d > monthDays[m]:
-		return NoSuchDate
-	case m == 2 && d == 29 && (y%4 != 0 || y%100 == 0 && y%400 != 0):
-		return NoSuchDate
-	}
-	return OK
-}
 
 // twoDigits returns 100 for non-digits.
 func twoDigits(b []byte) int {
@@ -57,10 +35,13 @@ func isoDate(b []byte) (int64, Reason) {
 		return 0, NotDate
 	}
 	y += c * 100
-	if why := validDate(y, m, d); why != OK {
-		return 0, why
+	switch {
+	case y < 1:
+		return 0, YearRange
+	case m < 1 || m > 12 || d < 1 || d > timefmt.DaysIn(y, m):
+		return 0, NoSuchDate
 	}
-	return civilDays(y, m, d), OK
+	return kernel.Days(y, m, d), OK
 }
 
 // ParseTimestamp parses YYYY-MM-DD[{T or space}HH:MM[:SS[.fraction]][zone]] as microseconds since 1970 UTC. A time
@@ -98,14 +79,9 @@ func (m *moment) parseISO(b []byte) Reason {
 	return m.setZone(b[n:])
 }
 
-// The first and last microsecond of the years 1 to 9999: an offset can carry a time out of them.
-const (
-	firstMicros = -62_135_596_800 * microsPerSecond
-	lastMicros  = 253_402_300_800*microsPerSecond - 1
-)
-
+// inYears refuses a time that an offset has carried out of the years 1 to 9999.
 func inYears(micros int64) (int64, Reason) {
-	if micros < firstMicros || micros > lastMicros {
+	if !timefmt.WallInRange(micros) {
 		return 0, YearRange
 	}
 	return micros, OK

@@ -3,6 +3,7 @@ package convert
 import (
 	"math"
 	"math/bits"
+	"strconv"
 
 	"github.com/assaydb/assay/storage/decimal"
 )
@@ -43,9 +44,6 @@ func digits64(b []byte) (u uint64, why Reason) {
 	if len(b) == 0 {
 		return 0, NotInteger
 	}
-	if len(b) > 19 {
-		return digitsLong(b)
-	}
 
 	for _, c := range b {
 		d := c - '0'
@@ -54,25 +52,12 @@ func digits64(b []byte) (u uint64, why Reason) {
 		}
 		u = u*10 + uint64(d)
 	}
-	return u, OK
-}
 
-// digitsLong is digits64 with overflow checks: 19 digits always fit.
-func digitsLong(b []byte) (u uint64, why Reason) {
-	over := false
-	for _, c := range b {
-		d := c - '0'
-		if d > 9 {
-			return 0, NotInteger
+	if len(b) > 19 { // u may have overflowed
+		var err error
+		if u, err = strconv.ParseUint(string(b), 10, 64); err != nil {
+			return 0, IntegerRange
 		}
-		hi, lo := bits.Mul64(u, 10)
-		sum, carry := bits.Add64(lo, uint64(d), 0)
-		over = over || hi != 0 || carry != 0
-		u = sum
-	}
-
-	if over {
-		return 0, IntegerRange
 	}
 	return u, OK
 }

@@ -89,7 +89,7 @@ func (d *decider) keepOddCells(odd oddCells) {
 	}
 	d.warn("cells", "kept", odd.Line,
 		"has %s without a %s (%s; first in line %d): stored as NULL, with the original text in column %q",
-		plural.Count(odd.Count, "cell"), odd.noun, strings.Join(list, ", "), odd.Line, t.Name+string(TextRole))
+		plural.Count(odd.Count, "cell"), odd.noun, strings.Join(list, ", "), odd.Line, t.Name+string(schema.TextRole))
 	switch {
 	case odd.misspelt == 0:
 		d.routineIfExisting()

@@ -69,16 +69,20 @@ type Form struct {
 	Thousands byte
 	Date      *timefmt.Pattern // in a TIMESTAMP column, a time of day may follow
 	Stamp     *timefmt.Pattern
+	Handling
+}
 
-	RejectCodes bool // 01067 and +49 are not numbers
-	NullWords   bool // NA, NULL, \N and NaN mean NULL
-	Unwrap      bool // ="00123" and '00123 mean 00123
-	Comparator  bool // <0.5 is stored as 0.5, with the sign in a companion column
-	KeepText    bool // other non-values are stored as NULL, with the text in a companion column
+// Handling says what becomes of the cells of a column that are no plain values.
+type Handling struct {
+	RejectCodes bool `json:"reject_codes,omitempty"` // 01067 and +49 are not numbers
+	NullWords   bool `json:"null_words,omitempty"`   // NA, NULL, \N and NaN mean NULL
+	Unwrap      bool `json:"unwrap,omitempty"`       // ="00123" and '00123 mean 00123
+	Comparator  bool `json:"comparator,omitempty"`   // <0.5 is stored as 0.5, with the sign in a companion
+	KeepText    bool `json:"keep_text,omitempty"`    // other non-values are NULL, with the text in a companion
 
-	RejectStrays bool // a number or date in another notation is rejected, even with KeepText
-	Placeholders bool // the column has no type yet, and every cell is NULL
-	Signs        bool // it is a comparator that the file fills
+	RejectStrays bool `json:"reject_strays,omitempty"` // a value in another notation is rejected, even with KeepText
+	Placeholders bool `json:"placeholders,omitempty"`  // the column has no type yet, and every cell is NULL
+	Signs        bool `json:"signs,omitempty"`         // it is a comparator that the file fills
 }
 
 // IsZero reports whether the file's rules suffice.

@@ -1,5 +1,7 @@
 package convert
 
+import "cmp"
+
 // Reason says why a cell does not fit its column.
 type Reason uint8
 
@@ -89,42 +91,29 @@ func (r Reason) String() string { return reasonText[r] }
 
 // refine replaces a generic reason with one that tells the sender what to fix.
 func refine(why Reason, cell []byte) Reason {
-	switch why {
-	case NotInteger, NotDecimal, NotDouble, NotDate, NotTimestamp, NotBoolean:
-	default:
+	wantsNumber := why == NotInteger || why == NotDecimal || why == NotDouble
+	wantsDate := why == NotDate || why == NotTimestamp
+	if !wantsNumber && !wantsDate && why != NotBoolean {
 		return why
 	}
 
-	if len(unwrap(cell)) < len(cell) {
-		return ofNumber(why, IsCode)
-	}
-	switch hintOf(cell) {
-	case LooksSpelled:
+	switch hint := hintOf(cell); {
+	case wantsNumber && len(unwrap(cell)) < len(cell):
+		return IsCode
+	case hint == LooksSpelled:
 		return NotNullWord
-	case LooksUnit:
-		return ofNumber(why, HasUnit)
-	case LooksMark:
-		return ofNumber(why, HasMark)
-	case LooksGrouped:
-		return ofNumber(why, HasGroups)
-	case LooksComma:
-		return ofNumber(why, HasComma)
-	case LooksShortYear:
-		if why == NotDate || why == NotTimestamp {
-			return ShortYear
-		}
-	case LooksDate:
-		if why == NotDate || why == NotTimestamp {
-			return DateUnclear
-		}
+	case wantsNumber:
+		return cmp.Or(numberReasons[hint], why)
+	case wantsDate:
+		return cmp.Or(dateReasons[hint], why)
 	}
 	return why
 }
 
-// ofNumber returns specific if a number was expected.
-func ofNumber(why, specific Reason) Reason {
-	if why == NotInteger || why == NotDecimal || why == NotDouble {
-		return specific
+// The reasons for a cell that resembles what its column wants.
+var (
+	numberReasons = map[Hint]Reason{
+		LooksUnit: HasUnit, LooksMark: HasMark, LooksGrouped: HasGroups, LooksComma: HasComma,
 	}
-	return why
-}
+	dateReasons = map[Hint]Reason{LooksShortYear: ShortYear, LooksDate: DateUnclear}
+)

@@ -31,7 +31,7 @@ func (s Spelling) Notation() string {
 // Spellings returns the Spelling of each field. Declared notations do not count, since they hold for every file alike.
 func (n *Inference) Spellings() []Spelling {
 	out := make([]Spelling, len(n.evidence))
-	file := n.conventions(make([]Target, len(out)), 0)
+	file := n.conventions(make([]Target, len(out)))
 	for field := range out {
 		e := &n.evidence[field]
 		d := decider{e: *e, target: &Target{Type: schema.TypeDate}, rules: &n.rules, field: field, file: file}
@@ -51,7 +51,7 @@ func (n *Inference) Spellings() []Spelling {
 			out[field].Doubtful = true
 			if point := d.choosePoint(); point.why != "" {
 				out[field] = Spelling{Point: point.value, Assumed: point.assumed}
-				out[field].Flagged = e.hasFlags() && n.rules.cutsFlags(field)
+				out[field].Flagged = e.has(traitFlagged) && n.rules.cutsFlags(field)
 			}
 		}
 	}

@@ -32,6 +32,8 @@ func (r *cellReader) readsPlainTimes() bool {
 	return !slices.ContainsFunc(r.rules.Null, func(w string) bool { return len(w) >= dateBytes && w[4] == '-' })
 }
 
+var monthDays = [...]int{0, 31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}
+
 // daysFromMarch is the number of days from March 1 to the next first of each month.
 var daysFromMarch = [len(monthDays)]uint32{0, 306, 337, 0, 31, 61, 92, 122, 153, 184, 214, 245, 275}
 
@@ -69,7 +71,7 @@ func plainDate(b *[dateBytes]byte) (int64, bool) {
 		m<<8|d == 2<<8|29 {
 		return 0, false
 	}
-	y -= (m - 3) >> 31 // years begin in March, as in civilDays
+	y -= (m - 3) >> 31 // years begin in March, as in kernel.Days
 	centuries := y / 100
 	return int64(y*1461/4-centuries+centuries/4+daysFromMarch[m]+d-1) - 719_468, true
 }

@@ -71,17 +71,8 @@ func (x *index) markBlocks(data []byte, delimiter, quote byte, at int) byteClass
 	return markSIMD(data, delimiter, quote, ends, quotes, lines)
 }
 
-// count returns the number of separators. The data has at most count+1 fields.
-func (x *index) count() (n int) {
-	for _, w := range x.ends {
-		n += bits.OnesCount64(w)
-	}
-	return n
-}
-
-// countLines returns the number of bytes that end a line. The data has at most one record more.
-func (x *index) countLines() (n int) {
-	for _, w := range x.lines {
+func countBits(words []uint64) (n int) {
+	for _, w := range words {
 		n += bits.OnesCount64(w)
 	}
 	return n

@@ -106,3 +106,9 @@ func (c *Chunk) TrimSpaces() {
 func (s *Scanner) ReserveWidth(width int) {
 	s.maxRecords = min(MaxRecords, max(1, 2*maxChunkFields/width))
 }
+
+// EndsWithDelimiter reports whether a record has one field more than width, and that field is empty and unquoted.
+func (c *Chunk) EndsWithDelimiter(r *Record, width int) bool {
+	row := c.Row(r)
+	return int(r.Fields) == width+1 && len(row) > width && row[width].Key() == 0
+}

@@ -165,11 +165,12 @@ func (s *Scanner) scan(c *Chunk) int {
 	s.tooLong = false
 	found := s.index.build(c.Data, s.dialect.Delimiter, s.dialect.Quote)
 	c.High, c.NUL = found&hasHigh != 0, found&hasNUL != 0
-	if n := s.index.count() + splitSlack; cap(c.Fields) < n {
+	// The data has at most one field more than separators, and one record more than line ends.
+	if n := countBits(s.index.ends) + splitSlack; cap(c.Fields) < n {
 		c.Fields = make([]Field, 0, n+n/8)
 	}
 
-	c.Records = slices.Grow(c.Records, min(s.index.countLines()+1, s.maxRecords))
+	c.Records = slices.Grow(c.Records, min(countBits(s.index.lines)+1, s.maxRecords))
 
 	pos := 0
 	for pos < len(c.Data) && len(c.Records) < s.maxRecords {

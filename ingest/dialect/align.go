@@ -41,7 +41,7 @@ func (g *detector) alignNames(r *reading, body []record) {
 	case g.dialect.RowNames != nil:
 		g.explain("row_names", flagValue(g.dialect.RowNames), certain, 0, "declared")
 	case nearlyAll(len(wider), len(body)) && !g.cfg.Corrections && g.hasRowNames(wider):
-		g.dialect.RowNames = enabled()
+		g.dialect.RowNames = new(true)
 		g.decide("row_names", "1", wider[0].line, "row_names=0",
 			"the records have one more field than the header, so the first was read as a row name")
 	}

@@ -3,7 +3,6 @@ package dialect
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -180,17 +179,11 @@ func (f *File) detectQuotedNull(mayHaveNumbers bool) {
 	case d.Null != nil && !q.bareWord && !q.bareValue:
 		d.QuotedNull, why = quotedNullWords, "every value is quoted"
 	case q.quotedWord > 0 && !q.bareWord:
-		f.Warnings = append(f.Warnings, fmt.Sprintf(
-			"line %d has a NULL word in quotes: in text columns it stays text unless quoted_null=words is given", line))
+		f.warn("line %d has a NULL word in quotes: in text columns it stays text unless quoted_null=words is given",
+			line)
 	}
 	if why != "" {
-		f.Evidence = append(f.Evidence, Evidence{
-			What:       "quoted_null",
-			Value:      d.QuotedNull,
-			Confidence: 0.9,
-			Line:       f.BaseLine + cmp.Or(q.quotedNumber, q.quotedWord),
-			Why:        why,
-		})
+		f.explain("quoted_null", d.QuotedNull, 0.9, f.BaseLine+cmp.Or(q.quotedNumber, q.quotedWord), "%s", why)
 	}
 }
 

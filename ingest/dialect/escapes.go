@@ -41,7 +41,7 @@ func (g *detector) detectBackslashes(r *reading) {
 		g.warn("line %d: backslashes were read as data; declare backslashes=1 if they are escapes", line)
 		return
 	}
-	g.dialect.Backslashes = enabled()
+	g.dialect.Backslashes = new(true)
 	g.decide("backslashes", "1", line, "backslashes=0", `\N was read as NULL, and other backslashes as escapes`)
 }
 

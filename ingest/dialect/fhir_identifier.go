@@ -3,6 +3,7 @@ package dialect
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -53,15 +54,9 @@ func newFHIRPatient(reference string, sent []sentIdentifier, today string) FHIRP
 
 // key is equal for the lines that name a patient in the same way.
 func (p FHIRPatient) key() string {
-	mark := func(set bool) string {
-		if set {
-			return "1"
-		}
-		return "0"
-	}
 	parts := []string{p.Reference}
 	for _, id := range p.Identifiers {
-		parts = append(parts, id.System, id.Value, mark(id.Current), mark(id.Usual))
+		parts = append(parts, id.System, id.Value, strconv.FormatBool(id.Current), strconv.FormatBool(id.Usual))
 	}
 	return strings.Join(parts, "\x00")
 }

@@ -1,18 +1,15 @@
 package dialect
 
 import (
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
-	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/ingest/parquetscan"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/measure"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -30,11 +27,9 @@ type Scanner interface {
 
 // File is an opened file: its dialect, the evidence for it, and a scanner positioned after the preamble.
 type File struct {
-	Dialect  Dialect
-	Evidence []Evidence
-	Warnings []string
-	Findings []finding.Finding // those of the Warnings that hold the file
-	Limits   Limits
+	Dialect Dialect
+	Report
+	Limits Limits
 
 	Names      []string // unique field names
 	Headings   []string // the file's own names, before any mapping; nil if it has none
@@ -97,16 +92,9 @@ func (f *File) Close() {
 }
 
 // openCSV detects the layout.
-func (f *File) openCSV(r io.Reader, cfg *Config) error {
-	text, err := f.decode(r, cfg)
-	if err != nil {
-		return err
-	}
-	if len(text.head) == 0 {
-		return errs.New(errs.Invalid, "empty-file", "the file is empty")
-	}
+func (f *File) openCSV(cfg *Config) (err error) {
 	if f.layout = cfg.layout; f.layout == nil {
-		if f.layout, err = detectLayout(text.head, text.whole(), cfg); err != nil {
+		if f.layout, err = detectLayout(f.head, f.whole, cfg); err != nil {
 			return err
 		}
 	}
@@ -114,8 +102,8 @@ func (f *File) openCSV(r io.Reader, cfg *Config) error {
 	f.applyLayout(cfg)
 	f.guarded = f.text.Skipped > 0 && !cfg.literal()
 	f.explainCharset(&cfg.Options)
-	text.discard(f.layout.preambleBytes)
-	f.Scanner, f.head, f.whole = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes), text.head, text.whole()
+	f.head = f.head[f.layout.preambleBytes:]
+	f.Scanner = csvscan.New(f.content(), f.csvDialect(), f.Limits.LineBytes)
 	return nil
 }
 

@@ -11,14 +11,13 @@ import (
 type FlagScope struct {
 	Only   string   // the value column of the table's measure
 	Except []string // without a measure: the columns that identify a row or a patient
-	Fields []bool   // instead of both: the result of FlagFields on the node that has opened the file
 }
 
 // FlagFields returns for each field that is named so far whether it is in the FlagScope, or nil if there is no limit.
 func (f *File) FlagFields() []bool {
 	s := &f.FlagScope
 	if s.Only == "" && len(s.Except) == 0 {
-		return s.Fields
+		return nil
 	}
 
 	allowed := make([]bool, len(f.Names))

@@ -1,8 +1,6 @@
 package dialect
 
 import (
-	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -35,23 +33,23 @@ func PickFormat(body *source.Reader, opts *Options) (source.Format, error) {
 }
 
 // openJSON opens JSON Lines. Its keys are known only if there was an earlier pass.
-func (f *File) openJSON(r io.Reader, known *Config) error {
+func (f *File) openJSON(known *Config) (err error) {
 	opts, keys := &known.Options, known.keys
-	f.Dialect.Format = string(source.JSONLines)
-	begun, err := f.decode(r, known)
-	if err != nil {
+	if f.Dialect, err = opts.Apply(Dialect{Format: string(source.JSONLines), Decimal: "."}); err != nil {
 		return err
 	}
-	if err := f.applyCellOptions(begun, opts); err != nil {
-		return err
-	}
+	d := &f.Dialect
+	d.Delimiter, d.Quote, d.Escape, d.Header, d.Skip, d.Trailer = "", "", "", nil, 0, nil
+	f.DecimalDeclared = opts.Decimal != ""
 
+	f.warnIgnored(opts)
 	f.explainFormat(opts, "the first line begins with an object")
 	f.explainCharset(opts)
-	if f.isFHIR(begun.head, known) {
-		f.openFHIR(begun, known)
+	if f.isFHIR(f.head, known) {
+		f.openFHIR(f.content(), known)
 		return nil
 	}
+
 	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Keys: keys, Nested: f.nesting}
 	f.paths = f.parsePaths()
 	cfg.Paths = f.paths
@@ -59,7 +57,7 @@ func (f *File) openJSON(r io.Reader, known *Config) error {
 		cfg.Point = f.Dialect.Decimal[0]
 	}
 
-	f.json = jsonscan.New(begun, cfg)
+	f.json = jsonscan.New(f.content(), cfg)
 	f.Scanner = f.json
 	if keys != nil {
 		f.NameKeys()
@@ -67,41 +65,13 @@ func (f *File) openJSON(r io.Reader, known *Config) error {
 	return nil
 }
 
-// applyCellOptions applies the options that concern cells and warns about CSV-only options.
-func (f *File) applyCellOptions(r *peeker, opts *Options) (err error) {
-	if len(r.head) == 0 {
-		return errs.New(errs.Invalid, "empty-file", "the file is empty")
-	}
-	if f.Dialect, err = opts.Apply(Dialect{Format: f.Dialect.Format, Decimal: "."}); err != nil {
-		return err
-	}
-
-	d := &f.Dialect
-	d.Delimiter, d.Quote, d.Escape, d.Header, d.Skip, d.Trailer = "", "", "", nil, 0, nil
-	f.DecimalDeclared = opts.Decimal != ""
-	f.warnIgnored(map[string]string{
-		"delimiter": opts.Delimiter,
-		"quote":     opts.Quote,
-		"escape":    opts.Escape,
-		"header":    opts.Header,
-		"skip":      opts.Skip,
-		"trailer":   opts.Trailer,
-	})
-	return nil
-}
-
-// warnIgnored warns about options that do not apply to the format.
-func (f *File) warnIgnored(declared map[string]string) {
-	var names []string
-	for name, v := range declared {
-		if v != "" {
-			names = append(names, name)
-		}
-	}
-	if len(names) > 0 {
+// warnIgnored warns about declared options that do not apply to the format: those of CSV, and some others.
+func (f *File) warnIgnored(opts *Options, others ...string) {
+	declared := opts.Parameters()
+	names := append(others, "delimiter", "quote", "escape", "header", "skip", "trailer")
+	if names = slices.DeleteFunc(names, func(name string) bool { return declared[name] == "" }); len(names) > 0 {
 		slices.Sort(names)
-		f.Warnings = append(f.Warnings,
-			fmt.Sprintf("%s: passed over, since the file is %s", strings.Join(names, ", "), f.Dialect.Format))
+		f.warn("%s: passed over, since the file is %s", strings.Join(names, ", "), f.Dialect.Format)
 	}
 }
 
@@ -109,13 +79,7 @@ func (f *File) explainFormat(opts *Options, why string) {
 	if opts.Format != "" {
 		why = "declared"
 	}
-	f.Evidence = append(f.Evidence, Evidence{
-		What:       "format",
-		Value:      f.Dialect.Format,
-		Confidence: certain,
-		Line:       1,
-		Why:        why,
-	})
+	f.explain("format", f.Dialect.Format, certain, 1, "%s", why)
 }
 
 // NameKeys derives Width and Names from the JSON keys seen so far.
@@ -147,7 +111,7 @@ func (f *File) nameColumns() error {
 				WithHint("write the file without it or with plain columns in its place, or leave it out by the " +
 					"source's mapping")
 		}
-		f.Warnings = append(f.Warnings, fmt.Sprintf("column %q was left out, as the mapping says", r.Name))
+		f.warn("column %q was left out, as the mapping says", r.Name)
 	}
 
 	if f.Width > f.Limits.Columns {

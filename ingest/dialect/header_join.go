@@ -251,6 +251,6 @@ func (g *detector) joinHeader(r *reading, rows []record) error {
 	r.sample[r.start] = joined
 	g.joinedRows, g.lowestRow = len(rows), last
 	g.dataLine = last.nextLine()
-	g.dialect.Header, g.dialect.HeaderJoin = enabled(), len(rows)
+	g.dialect.Header, g.dialect.HeaderJoin = new(true), len(rows)
 	return nil
 }

@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 
 	"github.com/assaydb/assay/ingest/loadoption"
@@ -12,10 +13,16 @@ const maxDeclaredHeaderRows = 20
 
 // applyLayout applies the options that say which rows and columns are data.
 func (o *Options) applyLayout(d *Dialect) error {
+	if o.Trailer != "" {
+		d.Trailer = new(int)
+	}
 	err := cmp.Or(
-		applyRows("header_rows", o.HeaderRows, &d.HeaderRows), applyRows("header_join", o.HeaderJoin, &d.HeaderJoin))
+		applyCount("skip", o.Skip, "a number of lines", 0, MaxPreamble, &d.Skip),
+		applyCount("trailer", o.Trailer, "a number of records", 0, MaxTrailer, d.Trailer),
+		applyCount("header_rows", o.HeaderRows, "a number", 1, maxDeclaredHeaderRows, &d.HeaderRows),
+		applyCount("header_join", o.HeaderJoin, "a number", 1, maxDeclaredHeaderRows, &d.HeaderJoin))
 	if o.HeaderRows != "" || d.HeaderJoin > 1 {
-		d.Header = enabled()
+		d.Header = new(true)
 	}
 
 	return cmp.Or(err,
@@ -35,15 +42,16 @@ func (o *Options) InheritLayout(d *Dialect) {
 	})
 }
 
-func applyRows(name, value string, rows *int) error {
+// applyCount applies an option whose value is a number from least to most. what describes it, for the refusal.
+func applyCount(name, value, what string, least, most int, count *int) error {
 	if value == "" {
 		return nil
 	}
 	n, err := strconv.Atoi(value)
-	if err != nil || n < 1 || n > maxDeclaredHeaderRows {
-		return loadoption.BadValue(name, value, "a number from 1 to "+strconv.Itoa(maxDeclaredHeaderRows))
+	if err != nil || n < least || n > most {
+		return loadoption.BadValue(name, value, fmt.Sprintf("%s from %d to %d", what, least, most))
 	}
-	*rows = n
+	*count = n
 	return nil
 }
 
@@ -59,9 +67,9 @@ func applyFlag(name, value string, flag **bool) error {
 	switch value {
 	case "":
 	case "1", "true":
-		*flag = enabled()
+		*flag = new(true)
 	case "0", "false":
-		*flag = new(bool)
+		*flag = new(false)
 	default:
 		return loadoption.BadValue(name, value, "1 or 0")
 	}
@@ -77,11 +85,6 @@ func flagValue(flag *bool) string {
 		return "1"
 	}
 	return "0"
-}
-
-func enabled() *bool {
-	on := true
-	return &on
 }
 
 func isSet(flag *bool) bool { return flag != nil && *flag }

@@ -71,6 +71,12 @@ func (f *File) rename(names []string) []string {
 	return out
 }
 
+// NamesOf returns the Names that another header would get under this file's mapping.
+func (f *File) NamesOf(header []string) []string {
+	probe := &File{mapping: f.mapping}
+	return probe.uniqueNames(probe.rename(header))
+}
+
 // NumberedHeadings returns the names by which a mapping tells repeated headings apart: Unit#1, Unit#2.
 func NumberedHeadings(headings []string) []string {
 	seen, out := map[string]int{}, make([]string, len(headings))

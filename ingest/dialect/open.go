@@ -3,7 +3,6 @@ package dialect
 import (
 	"context"
 	"io"
-	"strings"
 
 	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/parquetscan"
@@ -81,11 +80,11 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 		results: cfg.Results,
 	}
 
-	var err error
-	if cfg.Format == source.JSONLines {
-		err = f.openJSON(input, &cfg)
-	} else {
-		err = f.openCSV(input, &cfg)
+	err := f.readHead(input, &cfg)
+	if err == nil && cfg.Format == source.JSONLines {
+		err = f.openJSON(&cfg)
+	} else if err == nil {
+		err = f.openCSV(&cfg)
 	}
 	if err != nil {
 		input.Close()
@@ -123,11 +122,7 @@ func OpenParquet(ctx context.Context, spool *io.SectionReader, cfg Config) (*Fil
 	}
 
 	f.explainFormat(o, "the file begins with its mark")
-	f.warnIgnored(map[string]string{
-		"delimiter": o.Delimiter, "quote": o.Quote, "escape": o.Escape, "header": o.Header, "skip": o.Skip,
-		"trailer": o.Trailer, "null": strings.Join(o.Null, ","), "encoding": o.Charset, "date_format": o.DateFormat,
-		"timestamp_format": o.TimestampFormat, "decimal": o.Decimal, "thousands": o.Thousands,
-		"date_formats": o.DateFormats, "quoted_null": o.QuotedNull,
-	})
+	f.warnIgnored(o, "null", "encoding", "date_format", "timestamp_format", "decimal", "thousands", "date_formats",
+		"quoted_null")
 	return f, f.nameColumns()
 }

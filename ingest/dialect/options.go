@@ -3,7 +3,7 @@ package dialect
 import (
 	"cmp"
 	"maps"
-	"strconv"
+	"reflect"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/loadoption"
@@ -12,48 +12,48 @@ import (
 
 // Options is the sender's declaration of how a file is written. A zero value means "detect".
 type Options struct {
-	Format    string // csv, jsonl or parquet
-	Preset    string // PresetFHIR or "none"
-	Delimiter string // one byte, or "tab"
-	Quote     string // one byte, or "none"
-	Escape    string // `""` (doubled quotes) or `\`
-	Header    string // "1" or "0"
-	Skip      string // lines before the header
-	Trailer   string // records after the data
-	Charset   string // see source.ParseCharset
+	Format    string `option:"format"`    // csv, jsonl or parquet
+	Preset    string `option:"preset"`    // PresetFHIR or "none"
+	Delimiter string `option:"delimiter"` // one byte, or "tab"
+	Quote     string `option:"quote"`     // one byte, or "none"
+	Escape    string `option:"escape"`    // `""` (doubled quotes) or `\`
+	Header    string `option:"header"`    // "1" or "0"
+	Skip      string `option:"skip"`      // lines before the header
+	Trailer   string `option:"trailer"`   // records after the data
+	Charset   string `option:"encoding"`  // see source.ParseCharset
 
-	HeaderRows string // records in the header, of which the first has the names
-	RowNames   string // "1" if the header does not name the first field
-	Ragged     string // "1" or "0": whether records may omit or add empty cells at their end
-	Trim       string // "1" or "0": whether spaces around cells are ignored
-	Filler     string // "keep" loads records without a value and repeated headers
+	HeaderRows string `option:"header_rows"` // records in the header, of which the first has the names
+	RowNames   string `option:"row_names"`   // "1" if the header does not name the first field
+	Ragged     string `option:"ragged"`      // "1" or "0": whether records may lack or add empty last cells
+	Trim       string `option:"trim"`        // "1" or "0": whether spaces around cells are ignored
+	Filler     string `option:"filler"`      // "keep" loads records without a value and repeated headers
 
-	HeaderJoin  string // rows of the header whose names are joined
-	Backslashes string // "1" or "0": whether \N is NULL and \t a tab
-	Hidden      string // "load" loads the hidden columns of a sheet
-	Merged      string // "fill" repeats a value that is merged down
-	Places      string // "round" rounds numbers to ten decimal places
-	Subseconds  string // "cut" drops digits below a microsecond
-	Flags       string // "cut" drops the H of 5.9 H
-	OddCells    string // "keep" stores them in the text companion, however many they are
+	HeaderJoin  string `option:"header_join"` // rows of the header whose names are joined
+	Backslashes string `option:"backslashes"` // "1" or "0": whether \N is NULL and \t a tab
+	Hidden      string `option:"hidden"`      // "load" loads the hidden columns of a sheet
+	Merged      string `option:"merged"`      // "fill" repeats a value that is merged down
+	Places      string `option:"places"`      // "round" rounds numbers to ten decimal places
+	Subseconds  string `option:"subseconds"`  // "cut" drops digits below a microsecond
+	Flags       string `option:"flags"`       // "cut" drops the H of 5.9 H
+	OddCells    string `option:"odd_cells"`   // "keep" stores them in the text companion, however many they are
 
-	FHIRBase      string // the base URLs of the source's own server, with | between them, or "none"
-	FHIRContained string // "id" or "identifier": what names a contained patient
-	FHIRSystem    string // the names of the system of the source's patient numbers, with | between them
-	FHIREarlier   string // "keep" or "ignore": whether stored numbers may be identifiers of other systems
+	FHIRBase      string `option:"fhir_base"`      // the source's own base URLs, with | between them, or "none"
+	FHIRContained string `option:"fhir_contained"` // "id" or "identifier": what names a contained patient
+	FHIRSystem    string `option:"fhir_system"`    // the names of its patient numbers' system, with | between them
+	FHIREarlier   string `option:"fhir_earlier"`   // "keep" or "ignore": whether stored numbers may be of other systems
 
 	EscapesResolved bool // the caller has dealt with escapes outside quotes, so none are detected
 	DetectPreset    bool // the file is meant for a table of results
 
 	Null            []string
-	DateFormat      string // such as %d.%m.%Y
-	TimestampFormat string
-	DateFormats     string // per column: born:%d/%m/%y|taken:%m/%d/%Y
-	TimeZone        string // of times without an offset
-	QuotedNull      string // none, words or all
-	Decimal         string // "." or ","; applies to every column
-	Thousands       string // "," "." "'" "_" "space" or "none"
-	Decimals        string // per column: ph:.|weight:,
+	DateFormat      string `option:"date_format"` // such as %d.%m.%Y
+	TimestampFormat string `option:"timestamp_format"`
+	DateFormats     string `option:"date_formats"` // per column: born:%d/%m/%y|taken:%m/%d/%Y
+	TimeZone        string `option:"tz"`           // of times without an offset
+	QuotedNull      string `option:"quoted_null"`  // none, words or all
+	Decimal         string `option:"decimal"`      // "." or ","; applies to every column
+	Thousands       string `option:"thousands"`    // "," "." "'" "_" "space" or "none"
+	Decimals        string `option:"decimals"`     // per column: ph:.|weight:,
 }
 
 // ParseOptions collects the options from upload parameters, without validating them.
@@ -102,39 +102,16 @@ func (o *Options) Apply(d Dialect) (Dialect, error) {
 	default:
 		return d, loadoption.BadValue("escape", o.Escape, `"" (doubled quotes) or \`)
 	}
-	return o.applyRest(d)
-}
 
-func (o *Options) applyRest(d Dialect) (Dialect, error) {
-	if err := o.applyLayout(&d); err != nil {
-		return d, err
-	}
-
-	if err := loadoption.Check("decimal", o.Decimal); err != nil {
-		return d, err
-	}
-	d.Decimal = cmp.Or(o.Decimal, d.Decimal)
-
-	if err := o.applyThousands(&d); err != nil {
-		return d, err
-	}
-	if err := o.applySkip(&d); err != nil {
-		return d, err
-	}
-	if err := o.applyCellOptions(&d); err != nil {
-		return d, err
-	}
 	if o.Null != nil {
 		d.Null = o.Null
 	}
-	if o.DateFormat != "" {
-		d.DateFormat = o.DateFormat
-	}
-
-	if o.TimestampFormat != "" {
-		d.TimestampFormat = o.TimestampFormat
-	}
-	return d, nil
+	d.Decimal = cmp.Or(o.Decimal, d.Decimal)
+	d.DateFormat = cmp.Or(o.DateFormat, d.DateFormat)
+	d.TimestampFormat = cmp.Or(o.TimestampFormat, d.TimestampFormat)
+	err := cmp.Or(o.applyLayout(&d), loadoption.Check("decimal", o.Decimal), o.applyThousands(&d),
+		o.applyCellOptions(&d))
+	return d, err
 }
 
 func (o *Options) applyThousands(d *Dialect) error {
@@ -153,11 +130,7 @@ func (o *Options) applyThousands(d *Dialect) error {
 		return err
 	}
 
-	point := d.Decimal
-	if point == "" {
-		point = "."
-	}
-	if mark == point {
+	if mark == cmp.Or(d.Decimal, ".") {
 		if o.Decimal != "" {
 			return loadoption.BadValue("thousands", o.Thousands, "a mark that is not the decimal point")
 		}
@@ -170,63 +143,15 @@ func (o *Options) applyThousands(d *Dialect) error {
 	return nil
 }
 
-// applySkip applies skip= and trailer=.
-func (o *Options) applySkip(d *Dialect) error {
-	if o.Skip != "" {
-		n, err := strconv.Atoi(o.Skip)
-		if err != nil || n < 0 || n > MaxPreamble {
-			return loadoption.BadValue("skip", o.Skip, "a number of lines from 0 to "+strconv.Itoa(MaxPreamble))
-		}
-		d.Skip = n
-	}
-	if o.Trailer != "" {
-		n, err := strconv.Atoi(o.Trailer)
-		if err != nil || n < 0 || n > MaxTrailer {
-			return loadoption.BadValue("trailer", o.Trailer, "a number of records from 0 to "+strconv.Itoa(MaxTrailer))
-		}
-		d.Trailer = &n
-	}
-	return nil
-}
-
 // fields maps parameter names to the string options.
 func (o *Options) fields() map[string]*string {
-	return map[string]*string{
-		"format":           &o.Format,
-		"preset":           &o.Preset,
-		"fhir_base":        &o.FHIRBase,
-		"fhir_contained":   &o.FHIRContained,
-		"fhir_system":      &o.FHIRSystem,
-		"fhir_earlier":     &o.FHIREarlier,
-		"delimiter":        &o.Delimiter,
-		"quote":            &o.Quote,
-		"escape":           &o.Escape,
-		"header":           &o.Header,
-		"header_rows":      &o.HeaderRows,
-		"row_names":        &o.RowNames,
-		"ragged":           &o.Ragged,
-		"trim":             &o.Trim,
-		"filler":           &o.Filler,
-		"skip":             &o.Skip,
-		"trailer":          &o.Trailer,
-		"encoding":         &o.Charset,
-		"date_format":      &o.DateFormat,
-		"timestamp_format": &o.TimestampFormat,
-		"decimal":          &o.Decimal,
-		"decimals":         &o.Decimals,
-		"thousands":        &o.Thousands,
-		"date_formats":     &o.DateFormats,
-		"tz":               &o.TimeZone,
-		"quoted_null":      &o.QuotedNull,
-		"header_join":      &o.HeaderJoin,
-		"backslashes":      &o.Backslashes,
-		"hidden":           &o.Hidden,
-		"merged":           &o.Merged,
-		"places":           &o.Places,
-		"subseconds":       &o.Subseconds,
-		"flags":            &o.Flags,
-		"odd_cells":        &o.OddCells,
+	all := map[string]*string{}
+	for field, value := range reflect.ValueOf(o).Elem().Fields() {
+		if name := field.Tag.Get("option"); name != "" {
+			all[name] = value.Addr().Interface().(*string)
+		}
 	}
+	return all
 }
 
 // Parameters is the inverse of ParseOptions.

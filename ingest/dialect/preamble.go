@@ -35,30 +35,18 @@ func NewSkippedLine(line int64, raw []byte) SkippedLine {
 // skipLines returns the first n lines of head and their length. It reports false if head has fewer lines.
 func skipLines(head []byte, n int) (lines []SkippedLine, size int, ok bool) {
 	for i := range n {
-		end := lineEndAt(head[size:])
-		if end.next == 0 {
+		end := size + bytes.IndexAny(head[size:], "\r\n")
+		if end < size {
 			return lines, size, false
 		}
 		if len(lines) < maxSkippedLines {
-			lines = append(lines, NewSkippedLine(int64(i+1), head[size:size+end.at]))
+			lines = append(lines, NewSkippedLine(int64(i+1), head[size:end]))
 		}
-		size += end.next
+		if size = end + 1; bytes.HasPrefix(head[end:], []byte("\r\n")) {
+			size++
+		}
 	}
 	return lines, size, true
-}
-
-type endOfLine struct{ at, next int }
-
-// lineEndAt finds the first line ending in b. It returns the zero value if there is none.
-func lineEndAt(b []byte) endOfLine {
-	i := bytes.IndexAny(b, "\r\n")
-	switch {
-	case i < 0:
-		return endOfLine{}
-	case b[i] == '\r' && i+1 < len(b) && b[i+1] == '\n':
-		return endOfLine{i, i + 2}
-	}
-	return endOfLine{i, i + 1}
 }
 
 // lineEnds classifies the line endings of head as lf, crlf, cr or mixed. It returns "" if there are none.

@@ -30,7 +30,7 @@ func (g *detector) detectRagged() {
 		data := g.chunk
 		data.Records = data.Records[min(g.headerRecords(), len(data.Records)):]
 		if g.provesRagged(&data) {
-			g.ragged, g.dialect.Ragged = raggedIfAligned, enabled()
+			g.ragged, g.dialect.Ragged = raggedIfAligned, new(true)
 		}
 	}
 }
@@ -53,12 +53,7 @@ func (l *layout) provesRagged(ch *csvscan.Chunk) bool {
 
 // hasWidth reports whether a record can be converted as it is.
 func (l *layout) hasWidth(ch *csvscan.Chunk, rec *csvscan.Record) bool {
-	width := len(l.names)
-	if int(rec.Fields) != width+1 || !l.trailingDelimiter {
-		return int(rec.Fields) == width
-	}
-	last := ch.Row(rec)[width]
-	return last.Start == last.End() && !last.Quoted()
+	return int(rec.Fields) == len(l.names) || l.trailingDelimiter && ch.EndsWithDelimiter(rec, len(l.names))
 }
 
 // resizable reports whether a record can be given the table's width without losing a cell.

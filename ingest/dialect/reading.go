@@ -69,16 +69,7 @@ func (g *detector) read(d Dialect) *reading {
 
 // scan iterates over the records of the head.
 func (g *detector) scan(d *Dialect) iter.Seq2[*csvscan.Chunk, *csvscan.Record] {
-	return func(yield func(*csvscan.Chunk, *csvscan.Record) bool) {
-		ch := &g.chunk
-		for s := g.restartScanner(d.CSV()); s.Next(ch) == nil; {
-			for i := range ch.Records {
-				if !yield(ch, &ch.Records[i]) {
-					return
-				}
-			}
-		}
-	}
+	return eachRecord(&g.chunk, g.restartScanner(d.CSV()).Next)
 }
 
 func (g *detector) restartScanner(d csvscan.Dialect) *csvscan.Scanner {

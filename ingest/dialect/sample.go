@@ -1,14 +1,11 @@
 package dialect
 
 import (
-	"bufio"
-	"errors"
 	"io"
 	"iter"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/jsonscan"
-	"github.com/assaydb/assay/ingest/source"
 )
 
 // A preview shows SampleRows of the rows that a sample keeps.
@@ -23,59 +20,47 @@ func IsFullSample(rows [][]string) bool {
 	return len(rows) >= keptRows || len(rows) >= SampleRows && len(rows)*len(rows[0]) >= keptCells
 }
 
-// Sampler is a reader that retains the beginning of its input.
-type Sampler struct {
-	r    io.Reader
-	head []byte
-	all  bool
-}
-
-const samplerBytes = 1 << 20
-
-func (s *Sampler) Read(p []byte) (int, error) {
-	n, err := s.r.Read(p)
-	if room := samplerBytes - len(s.head); room > 0 {
-		s.head = append(s.head, p[:min(n, room)]...)
-	}
-	s.all = errors.Is(err, io.EOF) && len(s.head) < samplerBytes
-	return n, err
-}
-
-func (s *Sampler) csvRows(t *File) [][]string {
-	out := [][]string{}
-	chars, err := source.NewText(headReader(s.head, s.all), source.Charset(t.Dialect.Charset), "")
-	if err != nil {
-		return out
-	}
-
-	text := bufio.NewReaderSize(chars, 4*len(s.head))
-	head, _ := text.Peek(4 * len(s.head))
-	_, n, ok := skipLines(head, int(t.BaseLine))
-	if _, err := text.Discard(n); err != nil || !ok {
-		return out
-	}
-
-	for ch, rec := range t.records(text) {
-		if out = append(out, cells(ch, rec, t.Dialect.CSV().Escape)); IsFullSample(out) {
-			break
+// Sampler returns a function that gives the first rows of a CSV or JSON Lines file. Call Sampler before the scan, which
+// releases the head, and the function once after it, when all keys are known.
+func (f *File) Sampler() func() [][]string {
+	head := headReader(f.head, f.whole)
+	return func() [][]string {
+		switch {
+		case f.fhir != nil:
+			return FirstRows(f.newFHIRScanner(head))
+		case f.json != nil:
+			return FirstRows(jsonscan.New(head, jsonscan.Config{
+				LineBytes: f.Limits.LineBytes, Keys: f.json.Keys(), Nested: f.nesting, Paths: f.paths,
+			}))
 		}
+		return firstRows(f.records(head), f.Dialect.CSV().Escape)
 	}
-	return out
 }
 
-// records iterates over the normalized, faultless records in the beginning of a CSV file after its preamble.
+// records iterates over the normalized records in the beginning of a CSV file after its preamble.
 func (f *File) records(text io.Reader) iter.Seq2[*csvscan.Chunk, *csvscan.Record] {
+	view := *f
+	view.Scanner = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes)
+	normalizer := view.NewNormalizer()
+	return eachRecord(new(csvscan.Chunk), func(ch *csvscan.Chunk) error {
+		if err := view.Scanner.Next(ch); err != nil {
+			return err
+		}
+		normalizer.RemoveHeader(ch)
+		if _, err := normalizer.RemoveFiller(ch); err != nil {
+			return err
+		}
+		normalizer.Repair(ch, false)
+		return nil
+	})
+}
+
+// eachRecord iterates over the records with which next fills a chunk, up to the first error. The load reports that.
+func eachRecord(ch *csvscan.Chunk, next func(*csvscan.Chunk) error) iter.Seq2[*csvscan.Chunk, *csvscan.Record] {
 	return func(yield func(*csvscan.Chunk, *csvscan.Record) bool) {
-		view, ch := *f, &csvscan.Chunk{}
-		view.Scanner = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes)
-		for normalizer := view.NewNormalizer(); view.Scanner.Next(ch) == nil; {
-			normalizer.RemoveHeader(ch)
-			if _, err := normalizer.RemoveFiller(ch); err != nil {
-				return // the load reports it
-			}
-			normalizer.Repair(ch, false)
+		for next(ch) == nil {
 			for i := range ch.Records {
-				if rec := &ch.Records[i]; rec.Fault == csvscan.NoFault && !yield(ch, rec) {
+				if !yield(ch, &ch.Records[i]) {
 					return
 				}
 			}
@@ -84,37 +69,17 @@ func (f *File) records(text io.Reader) iter.Seq2[*csvscan.Chunk, *csvscan.Record
 }
 
 // FirstRows returns up to keptRows records from a scanner that produces no escapes.
-func FirstRows(s Scanner) [][]string {
+func FirstRows(s Scanner) [][]string { return firstRows(eachRecord(new(csvscan.Chunk), s.Next), 0) }
+
+func firstRows(records iter.Seq2[*csvscan.Chunk, *csvscan.Record], escape byte) [][]string {
 	out := [][]string{}
-	var ch csvscan.Chunk
-	for s.Next(&ch) == nil {
-		for i := range ch.Records {
-			if ch.Records[i].Fault == csvscan.NoFault {
-				out = append(out, cells(&ch, &ch.Records[i], 0))
-			}
-			if IsFullSample(out) {
-				return out
-			}
+	for ch, rec := range records {
+		if rec.Fault == csvscan.NoFault {
+			out = append(out, cells(ch, rec, escape))
+		}
+		if IsFullSample(out) {
+			break
 		}
 	}
 	return out
-}
-
-// NewSampler returns a Sampler that reads from r.
-func NewSampler(r io.Reader) *Sampler { return &Sampler{r: r} }
-
-// Rows returns the first rows of a CSV or JSON Lines file that was read through the sampler.
-func (s *Sampler) Rows(f *File) ([][]string, error) {
-	if f.Dialect.Format == "" {
-		return s.csvRows(f), nil
-	}
-	chars, err := source.NewText(headReader(s.head, s.all), source.Charset(f.Dialect.Charset), "")
-	if err != nil {
-		return nil, err
-	}
-	if f.fhir != nil {
-		return FirstRows(f.newFHIRScanner(chars)), nil
-	}
-	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, Keys: f.json.Keys(), Nested: f.nesting, Paths: f.paths}
-	return FirstRows(jsonscan.New(chars, cfg)), nil
 }

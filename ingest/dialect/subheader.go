@@ -131,7 +131,7 @@ func (g *detector) detectTrim(first record, body []record) {
 	}
 	if first.used() > 1 && (spaced(first) && count(body, spaced) == len(body) ||
 		padded(first) && count(body, aligned) == len(body)) {
-		g.dialect.Trim = enabled()
+		g.dialect.Trim = new(true)
 		g.explain("trim", "1", 0.9, first.line, "this line and all below it are padded with spaces, which are not data")
 	}
 }

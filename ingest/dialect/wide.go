@@ -1,7 +1,6 @@
 package dialect
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -93,8 +92,7 @@ func (f *File) Unpivot(tests []Test) (*File, error) {
 		return strings.Contains(text, " and was named ") || strings.HasSuffix(text, " were renamed")
 	})
 	for _, heading := range absent {
-		long.Warnings = append(long.Warnings,
-			fmt.Sprintf("the file has no column %q, which the mapping names", heading))
+		long.warn("the file has no column %q, which the mapping names", heading)
 	}
 	return &long, nil
 }

@@ -101,44 +101,37 @@ func (s *Screen) remove(b *batch.Batch) (*batch.Batch, int64) {
 	}
 	s.Removed = nil
 	b = b.Compact()
-	var sources *batch.Vector
-	if id := s.table.Subject.SourceColumn; id != 0 {
-		sources = b.Cols[s.table.ColumnByID(id)]
-	}
-
-	var listed []bool
-	for _, column := range s.columns {
-		for row := range b.Len {
-			found := s.find(b.Cols[column], row)
-			if found != nil && s.anyApplies(found, sourceIn(sources, row, s.source)) {
-				if listed == nil {
-					listed = make([]bool, b.Len)
-				}
-				listed[row] = true
-			}
-		}
-	}
-	for row := 0; row < b.Len && len(s.carried) > 0; row++ {
-		if s.carriesListed(b.Cols, row) {
-			if listed == nil {
-				listed = make([]bool, b.Len)
-			}
-			listed[row] = true
-		}
-	}
-	if listed == nil {
-		return b, 0
-	}
-
 	rest := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols), Sel: make([]int32, 0, b.Len)}
-	for row, drop := range listed {
-		if drop {
+	for row := range b.Len {
+		if s.isListed(b.Cols, nil, row) {
 			s.Removed = append(s.Removed, int32(row))
 		} else {
 			rest.Sel = append(rest.Sel, int32(row))
 		}
 	}
-	return rest.Compact(), int64(b.Len - len(rest.Sel))
+
+	if s.Removed == nil {
+		return b, 0
+	}
+	return rest.Compact(), int64(len(s.Removed))
+}
+
+// isListed tests a row of the table's columns. senders has its _source, or is nil if that is the Screen's own. It tries
+// all identifiers of the row, so that Positions has everybody.
+func (s *Screen) isListed(columns []*batch.Vector, senders *batch.Vector, row int) (listed bool) {
+	for _, column := range s.columns {
+		found := s.find(columns[column], row)
+		if found == nil {
+			continue
+		}
+
+		source := sourceIn(senders, row, s.source)
+		if id := s.table.Subject.SourceColumn; id != 0 {
+			source = sourceIn(columns[s.table.ColumnByID(id)], row, source)
+		}
+		listed = s.anyApplies(found, source) || listed
+	}
+	return s.carriesListed(columns, row) || listed
 }
 
 // Converted removes the listed people's rows from a converted chunk, and returns their number.

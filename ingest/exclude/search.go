@@ -8,10 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
 )
@@ -31,7 +30,7 @@ type Hits struct {
 
 // Search reads the identifiers of a segment's live and retired rows, and adds those on the list to h.
 func (h *Hits) Search(
-	ctx context.Context, store retype.Scanner, list *erasure.List, t *schema.Table, seg schema.Segment,
+	ctx context.Context, store stored.Scanner, list *erasure.List, t *schema.Table, seg schema.Segment,
 ) error {
 	seg.Parts = slices.Clone(seg.Parts)
 	for i := range seg.Parts {
@@ -42,35 +41,28 @@ func (h *Hits) Search(
 	}
 
 	s := New(list, t, "")
-	req := &scan.Request{Table: t, Segments: []schema.Segment{seg}}
-	req.Columns = []uint32{schema.VirtualDeliveryID, schema.VirtualSourceID}
+	ids := []uint32{schema.VirtualDeliveryID, schema.VirtualSourceID}
 	for _, i := range s.columns {
-		req.Columns = append(req.Columns, t.Columns[i].ID)
+		ids = append(ids, t.Columns[i].ID)
 	}
 	if id := t.Subject.SourceColumn; id != 0 {
-		req.Columns = append(req.Columns, id)
+		ids = append(ids, id)
 	}
 	for _, id := range s.carriedColumns() {
-		if !slices.Contains(req.Columns, id) {
-			req.Columns = append(req.Columns, id)
+		if !slices.Contains(ids, id) {
+			ids = append(ids, id)
 		}
 	}
-	req.Output = len(req.Columns)
 
-	running, err := store.Scan(ctx, req)
-	if err != nil {
+	var failure error
+	err := stored.Rows{Store: store}.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
+		failure = cmp.Or(failure, h.add(s, ids, b))
+	})
+	h.Positions = slices.AppendSeq(h.Positions, maps.Keys(s.Positions))
+	if err = cmp.Or(err, failure); err != nil {
 		return fmt.Errorf("search segment %s: %w", seg.ID, err)
 	}
-	for reader := running.Reader(); ; {
-		b, err := reader.Next(ctx)
-		if b != nil && err == nil {
-			err = h.add(s, req.Columns, b.Compact())
-		}
-		if b == nil || err != nil {
-			h.Positions = slices.AppendSeq(h.Positions, maps.Keys(s.Positions))
-			return cmp.Or(err, running.Close())
-		}
-	}
+	return nil
 }
 
 // add counts the rows of a batch that has the columns with some IDs.

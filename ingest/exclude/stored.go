@@ -22,30 +22,13 @@ func FromStored(list *erasure.List, t *schema.Table, rows storage.Stream, remove
 		b = b.Compact()
 		rest := &batch.Batch{Len: b.Len, Cols: b.Cols[:len(b.Cols)-1], Sel: make([]int32, 0, b.Len)}
 		for row := range b.Len {
-			if s == nil || !s.isListed(b, row) {
+			if s == nil || !s.isListed(b.Cols, b.Cols[len(b.Cols)-1], row) {
 				rest.Sel = append(rest.Sel, int32(row))
 			}
 		}
 		*removed += int64(b.Len - len(rest.Sel))
 		return rest, nil
 	}
-}
-
-func (s *Screen) isListed(b *batch.Batch, row int) bool {
-	for _, column := range s.columns {
-		found := s.find(b.Cols[column], row)
-		if found == nil {
-			continue
-		}
-		source := sourceIn(b.Cols[len(b.Cols)-1], row, "")
-		if id := s.table.Subject.SourceColumn; id != 0 {
-			source = sourceIn(b.Cols[s.table.ColumnByID(id)], row, source)
-		}
-		if s.anyApplies(found, source) {
-			return true
-		}
-	}
-	return s.carriesListed(b.Cols, row)
 }
 
 // RulesOut reports whether a segment's filter of subjects shows that Hits.Search would find nothing.

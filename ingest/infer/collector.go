@@ -23,7 +23,7 @@ func NewCollector(file *dialect.File) (*Collector, error) {
 		return nil, err
 	}
 	c := &Collector{file: file, inference: convert.NewInference(rules, file.Width)}
-	c.inference.Sieve = true
+	c.inference.Sieve, c.inference.BaseLine = true, file.BaseLine
 	return c, nil
 }
 

@@ -41,7 +41,7 @@ func (t *Target) matchWithoutCompanions(file *dialect.File) (extra []int, err er
 }
 
 // availability returns a function that tells whether the load can fill a companion column.
-func (t *Target) availability(def *schema.Table) func(base string, role convert.Role) convert.Availability {
+func (t *Target) availability(def *schema.Table) func(base string, role schema.Role) convert.Availability {
 	existing := map[string]int{}
 	for i, c := range def.Columns {
 		if _, role := schema.SplitCompanionName(c.Name); role != "" {
@@ -50,7 +50,7 @@ func (t *Target) availability(def *schema.Table) func(base string, role convert.
 	}
 	canAdd := convert.GainsCompanions(def) && 3*len(def.Columns) <= schema.MaxColumns
 
-	return func(base string, role convert.Role) convert.Availability {
+	return func(base string, role schema.Role) convert.Availability {
 		name := role.Name(base)
 		switch i, exists := existing[strings.ToLower(name)]; {
 		case exists && t.Fields[i] < 0 && def.Columns[i].Type == schema.TypeVarchar:
@@ -74,16 +74,16 @@ func (t *Target) addCompanions(def *schema.Table) {
 
 // companions lists the companions that the forms need. Column is -1 for one that the table lacks.
 func companions(table *schema.Table, forms []convert.Form) (list []convert.Companion) {
-	add := func(base int, role convert.Role) {
+	add := func(base int, role schema.Role) {
 		column := table.Column(role.Name(table.Columns[base].Name))
 		list = append(list, convert.Companion{Column: column, Base: base, Role: role})
 	}
 	for i, form := range forms {
 		if form.Comparator {
-			add(i, convert.ComparatorRole)
+			add(i, schema.ComparatorRole)
 		}
 		if form.KeepText {
-			add(i, convert.TextRole)
+			add(i, schema.TextRole)
 		}
 	}
 	return list

@@ -63,7 +63,7 @@ func (y *typing) targets(t *Target) []convert.Target {
 		targets[field] = convert.Target{
 			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed, Numeric: stated.IsNumeric(),
 			Guarded: !y.evidence.file.Dialect.KeepOddCells, Excerpt: y.evidence.file.Corrections,
-			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
+			Comparator: availability(c.Name, schema.ComparatorRole), Text: availability(c.Name, schema.TextRole),
 			Point: y.evidence.file.DeclaredPoint(field), Unconfirmed: priors[c.Name].Unconfirmed,
 			Small: priors[c.Name].Small, Limits: y.evidence.file.HoldsLimits(field),
 			Open: y.def.Inferred && y.widenable(c) && c.Type == schema.TypeVarchar && !isCompanion(y.def, c),
@@ -96,9 +96,9 @@ func (y *typing) apply(t *Target) error {
 	}
 
 	targets := y.targets(t)
-	decisions := y.evidence.inference.Decide(targets, file.BaseLine)
+	decisions := y.evidence.inference.Decide(targets)
 	if y.reopenUntyped(t, targets, decisions) {
-		decisions = y.evidence.inference.Decide(targets, file.BaseLine)
+		decisions = y.evidence.inference.Decide(targets)
 	}
 	t.Partial = slices.ContainsFunc(decisions, func(d convert.Decision) bool { return d.Partial })
 	t.Streamable = !y.evidence.headOnly || y.evidence.inference.ProvesDefaults(targets, decisions)
@@ -151,7 +151,7 @@ func (y *typing) apply(t *Target) error {
 	}
 	for i, c := range y.def.Columns {
 		base, role := y.def.Base(c)
-		t.Forms[i].Signs = t.Fields[i] >= 0 && base >= 0 && role == convert.ComparatorRole
+		t.Forms[i].Signs = t.Fields[i] >= 0 && base >= 0 && role == schema.ComparatorRole
 	}
 	t.addCompanions(y.def)
 	return nil

@@ -27,7 +27,7 @@ type Evidence struct {
 
 // Columns decides each field as a column of a new table.
 func (e *Evidence) Columns() []convert.Decision {
-	decisions := e.inference.Decide(e.targets(schema.Type{}), e.file.BaseLine)
+	decisions := e.inference.Decide(e.targets(schema.Type{}))
 	for field := range decisions {
 		e.applySchema(field, &decisions[field])
 	}

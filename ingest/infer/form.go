@@ -12,16 +12,7 @@ type ColumnForm struct {
 	DateFormat      string `json:"date_format,omitempty"`
 	TimestampFormat string `json:"timestamp_format,omitempty"`
 
-	// See convert.Form.
-	RejectCodes bool `json:"reject_codes,omitempty"`
-	NullWords   bool `json:"null_words,omitempty"`
-	Unwrap      bool `json:"unwrap,omitempty"`
-	Comparator  bool `json:"comparator,omitempty"`
-	KeepText    bool `json:"keep_text,omitempty"`
-
-	RejectStrays bool `json:"reject_strays,omitempty"`
-	Placeholders bool `json:"placeholders,omitempty"`
-	Signs        bool `json:"signs,omitempty"`
+	convert.Handling
 }
 
 // DescribeForm converts a form to its JSON representation. It returns nil if the file-wide rules applied.
@@ -30,16 +21,7 @@ func DescribeForm(f convert.Form) *ColumnForm {
 		return nil
 	}
 
-	out := &ColumnForm{
-		RejectCodes:  f.RejectCodes,
-		NullWords:    f.NullWords,
-		Unwrap:       f.Unwrap,
-		Comparator:   f.Comparator,
-		KeepText:     f.KeepText,
-		RejectStrays: f.RejectStrays,
-		Placeholders: f.Placeholders,
-		Signs:        f.Signs,
-	}
+	out := &ColumnForm{Handling: f.Handling}
 	if f.Point != 0 {
 		out.Decimal = string(rune(f.Point))
 	}
@@ -61,16 +43,7 @@ func (c *ColumnForm) Parse() (f convert.Form, err error) {
 	if c == nil {
 		return f, nil
 	}
-	f = convert.Form{
-		RejectCodes:  c.RejectCodes,
-		NullWords:    c.NullWords,
-		Unwrap:       c.Unwrap,
-		Comparator:   c.Comparator,
-		KeepText:     c.KeepText,
-		RejectStrays: c.RejectStrays,
-		Placeholders: c.Placeholders,
-		Signs:        c.Signs,
-	}
+	f.Handling = c.Handling
 	if c.Decimal != "" {
 		f.Point = c.Decimal[0]
 	}

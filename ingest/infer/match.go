@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -16,26 +17,17 @@ import (
 
 // match fills in t.Fields and returns the fields that match no column.
 func (t *Target) match(file *dialect.File) (extra []int, err error) {
-	t.Fields = make([]int, len(t.Table.Columns))
-	for i := range t.Fields {
-		t.Fields[i] = -1
-	}
-
+	t.Fields = slices.Repeat([]int{-1}, len(t.Table.Columns))
 	if !file.Named() {
-		if file.Width == len(t.Table.Columns)+1 && file.Corrections {
-			for i := range t.Fields {
-				t.Fields[i] = i + 1 // the first field is the error column
-			}
-			return nil, nil
-		}
-		if file.Width != len(t.Table.Columns) {
+		first := file.Width - len(t.Fields) // corrected lines may begin with the error column
+		if first != 0 && (first != 1 || !file.Corrections) {
 			return nil, errs.New(errs.Meaning, "column-count", "the file has no header and %s, table %q has %d",
 				plural.Count(file.Width, "column"), t.Table.Name, len(t.Table.Columns)).
 				WithHint("add a header line, or declare header=1 if the first line is one")
 		}
 
 		for i := range t.Fields {
-			t.Fields[i] = i
+			t.Fields[i] = first + i
 		}
 		return nil, nil
 	}
@@ -86,10 +78,8 @@ func (t *Target) handleUnknown(file *dialect.File, extra []int) error {
 		names[i] = fmt.Sprintf("%q", file.Names[f])
 	}
 
-	list := strings.Join(names[:min(len(names), 20)], ", ")
-	if more := len(names) - 20; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
+	list := naming.Abridge(names)
+
 	if t.Table.EffectivePolicy().Columns == schema.ColumnsIgnore {
 		t.remark(convert.Unusual, fmt.Sprintf(
 			"columns that table %q does not have were left out, as its policy says: %s", t.Table.Name, list))

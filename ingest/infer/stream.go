@@ -17,7 +17,7 @@ func (e *Evidence) OutvotedPoints(t *Target, before int64) string {
 		if t.Forms[i].Point != ',' || e.file.Dialect.Decimal == "," {
 			continue
 		}
-		if line := e.inference.FirstPoint(field); line > 0 && line < before {
+		if line := e.inference.FirstPoint(field); line > 0 && line < e.file.BaseLine+before {
 			return t.Table.Columns[i].Name
 		}
 	}

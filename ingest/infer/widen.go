@@ -61,36 +61,20 @@ func widenedUnseen(old schema.Type, o *convert.Decision) schema.Type {
 // text, where 1.5 could come back as 1.50, and TIMESTAMP, where a date would be another day in another time zone.
 func widenedType(old schema.Type, o *convert.Decision, storedDigits func() int) schema.Type {
 	seen := o.Type
-	switch {
-	case seen == old:
-		return old
-	case !IsExact(old) || !IsExact(seen):
-		return old
-	case old.Kind == schema.Decimal && seen.Scale <= old.Scale && o.Whole <= TypeDigits(old):
-		return old // the file fits, so the history need not be read
-	}
-	return commonType(old, seen, storedDigits(), o)
-}
-
-// IsExact reports whether t is BIGINT or DECIMAL.
-func IsExact(t schema.Type) bool { return t.Kind == schema.Int64 || t.Kind == schema.Decimal }
-
-// commonType returns a type that holds both old and seen. whole is the number of integer digits of the stored values.
-func commonType(old, seen schema.Type, whole int, o *convert.Decision) schema.Type {
-	if old.Kind == schema.Int64 && seen.Kind == schema.Int64 {
+	fits := seen == old || old.Kind == schema.Decimal && seen.Scale <= old.Scale && o.Whole <= TypeDigits(old)
+	if fits || !IsExact(old) || !IsExact(seen) { // so the history need not be read
 		return old
 	}
 
-	scale := max(int(old.Scale), int(seen.Scale))
-	whole = max(whole, o.Whole)
-	if old.Kind == schema.Decimal && scale == int(old.Scale) && whole+scale <= int(old.Precision) {
-		return old
-	}
+	whole, scale := max(storedDigits(), o.Whole), int(max(old.Scale, seen.Scale))
 	if whole+scale > decimal.MaxDigits {
 		return old
 	}
 	return convert.DecimalFor(whole, scale)
 }
+
+// IsExact reports whether t is BIGINT or DECIMAL.
+func IsExact(t schema.Type) bool { return t.Kind == schema.Int64 || t.Kind == schema.Decimal }
 
 // TypeDigits returns the number of integer digits that a type can hold.
 func TypeDigits(t schema.Type) int {

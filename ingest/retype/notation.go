@@ -127,11 +127,7 @@ func (p *Plan) decide(
 	}
 
 	inference := convert.NewInference(rules, 1)
-	err = p.eachChunk(ctx, func(ch *csvscan.Chunk) error {
-		inference.Observe(ch)
-		return nil
-	})
-	if err != nil {
+	if err := p.eachChunk(ctx, func(ch *csvscan.Chunk) { inference.Observe(ch) }); err != nil {
 		return nil, false, err
 	}
 
@@ -142,7 +138,7 @@ func (p *Plan) decide(
 		Prior:      prior,
 		Comparator: convert.Present,
 		Text:       convert.Present,
-	}}, 0)[0]
+	}})[0]
 	r.setForm(decision.Form, p.AllowCodes)
 	if q := decision.Question; q != nil && !q.ForPeriod {
 		r.question = q

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -25,9 +26,9 @@ type Plan struct {
 	// FirstID is the least ID of a new column.
 	FirstID uint32
 
-	store Scanner
-	old   *schema.Table
-	to    schema.Type
+	rows stored.Rows
+	old  *schema.Table
+	to   schema.Type
 
 	conversion *convert.Plan
 	zone       *time.Location // in which a date is a midnight
@@ -54,7 +55,7 @@ func (c *Counts) Add(o Counts) {
 }
 
 // NewPlan checks that a column can change its type.
-func NewPlan(store Scanner, table *schema.Table, column int, to schema.Type) (*Plan, error) {
+func NewPlan(store stored.Scanner, table *schema.Table, column int, to schema.Type) (*Plan, error) {
 	c := table.Columns[column]
 	if slices.ContainsFunc(table.PartitionBy, func(t schema.Transform) bool { return t.Column == c.ID }) {
 		return nil, errs.New(errs.Conflict, "partition-change",
@@ -62,7 +63,7 @@ func NewPlan(store Scanner, table *schema.Table, column int, to schema.Type) (*P
 			WithHint("copy the rows with CREATE TABLE ... AS SELECT")
 	}
 
-	p := &Plan{store: store, old: table, to: to, column: column}
+	p := &Plan{rows: stored.Rows{Store: store}, old: table, to: to, column: column}
 	names := p.outputNames()
 	p.comparator, p.text = table.Column(names[1]), table.Column(names[2])
 	for _, i := range []int{p.comparator, p.text} {
@@ -105,7 +106,7 @@ func (p *Plan) Examine(ctx context.Context, delivery schema.ID, n Notation) (con
 
 func (p *Plan) tryConversion(ctx context.Context, r *reading) error {
 	converter := convert.NewConverter(r.plan, nil, nil)
-	return p.eachChunk(ctx, func(ch *csvscan.Chunk) error {
+	return p.eachChunk(ctx, func(ch *csvscan.Chunk) {
 		out := converter.Convert(ch, nil)
 		if r.rejects == 0 && len(out.Rejects) > 0 {
 			r.reason = out.Rejects[0].Reason
@@ -119,7 +120,6 @@ func (p *Plan) tryConversion(ctx context.Context, r *reading) error {
 			r.counts.Texts += accepted - out.Nulls[2]
 			r.counts.EarlierTexts += p.chunkTexts
 		}
-		return nil
 	})
 }
 

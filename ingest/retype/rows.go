@@ -2,7 +2,6 @@ package retype
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,56 +11,24 @@ import (
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Scanner reads segments; *storage.Store implements it.
-type Scanner interface {
-	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
-}
-
-// read passes some columns of one delivery's rows to consume, followed by some internal ones.
-func (p *Plan) read(ctx context.Context, columns []int, consume func(storage.Stream) error, internal ...uint32) error {
-	req := &scan.Request{Table: p.old, Output: len(columns) + len(internal), Segments: p.Segments}
-	for _, i := range columns {
-		req.Columns = append(req.Columns, p.old.Columns[i].ID)
-	}
-	req.Columns = append(req.Columns, internal...)
-
-	running, err := p.store.Scan(ctx, req)
-	if err != nil {
-		return err
-	}
-	reader := running.Reader()
-	err = consume(func(ctx context.Context) (*batch.Batch, error) {
-		b, err := reader.Next(ctx)
-		if b == nil || err != nil {
-			return nil, err
-		}
-		return b.Compact(), nil
-	})
-	return cmp.Or(err, running.Close())
-}
-
 // eachChunk calls fn with the rebuilt cells of one delivery.
-func (p *Plan) eachChunk(ctx context.Context, fn func(*csvscan.Chunk) error) error {
+func (p *Plan) eachChunk(ctx context.Context, fn func(*csvscan.Chunk)) error {
 	columns := slices.DeleteFunc([]int{p.column, p.comparator, p.text}, func(i int) bool { return i < 0 })
-	return p.read(ctx, columns, func(next storage.Stream) error {
-		vectors := make([]*batch.Vector, len(p.old.Columns))
-		for first := int64(1); ; {
-			b, err := next(ctx)
-			if b == nil {
-				return err
-			}
-			for k, i := range columns {
-				vectors[i] = b.Cols[k]
-			}
-			if err := fn(p.cells(vectors, first, p.zone)); err != nil {
-				return err
-			}
-			first += int64(b.Len)
+	var ids []uint32
+	for _, i := range columns {
+		ids = append(ids, p.old.Columns[i].ID)
+	}
+
+	vectors, first := make([]*batch.Vector, len(p.old.Columns)), int64(1)
+	return p.rows.Read(ctx, p.old, ids, p.Segments, func(b *batch.Batch) {
+		for k, i := range columns {
+			vectors[i] = b.Cols[k]
 		}
+		fn(p.cells(vectors, first, p.zone))
+		first += int64(b.Len)
 	})
 }
 
@@ -137,10 +104,6 @@ func startOfDay(day time.Time, zone *time.Location) time.Time {
 func (p *Plan) Rewrite(
 	ctx context.Context, delivery schema.ID, def *schema.Table, write func(storage.Stream) error,
 ) error {
-	all := make([]int, len(p.old.Columns))
-	for i := range all {
-		all[i] = i
-	}
 	converter := convert.NewConverter(p.conversion, nil, nil)
 	outputs := p.outputNames()
 	var lines []uint32
@@ -148,12 +111,14 @@ func (p *Plan) Rewrite(
 		lines = append(lines, schema.RowLineID)
 	}
 
-	return p.read(ctx, all, func(next storage.Stream) error {
+	return p.rows.Stream(ctx, p.old, p.Segments, func(next storage.Stream) error {
 		return write(func(ctx context.Context) (*batch.Batch, error) {
 			b, err := next(ctx)
-			if b == nil {
+			if b == nil || err != nil {
 				return nil, err
 			}
+
+			b = b.Compact()
 			converted := converter.Convert(p.cells(b.Cols, 1, p.zone), nil).Batch
 			if converted.Len != b.Len {
 				return nil, fmt.Errorf("BUG: delivery %s converts differently than when it was examined", delivery)
@@ -167,7 +132,7 @@ func (p *Plan) Rewrite(
 					out.Cols = append(out.Cols, converted.Cols[slices.Index(outputs, c.Name)])
 				}
 			}
-			out.Cols = append(out.Cols, b.Cols[len(all):]...)
+			out.Cols = append(out.Cols, b.Cols[len(p.old.Columns):]...)
 			return out, nil
 		})
 	}, lines...)

@@ -8,11 +8,12 @@ import (
 	"slices"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/assaydb/assay/ingest/extsort"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
-	"pgregory.net/rapid"
 )
 
 var types = []schema.Type{
@@ -281,3 +282,46 @@ func TestManyRows(t *testing.T) {
 
 // timeOf is whole seconds in some runs and not in others, over a century.
 func timeOf(row int64) int64 { return row*31_557*1_000_000 - 500_000 + row/50_000*(row%2) }
+
+// TestMoreRunsThanOneMergeTakes spills every batch, so that the runs are merged into one on the way.
+func TestMoreRunsThanOneMergeTakes(t *testing.T) {
+	const runs, rowsPerRun, keys = extsort.MaxRuns + 20, 50, 7
+	types := []schema.Type{schema.TypeVarchar, schema.TypeInt64, schema.TypeVarchar}
+	s := extsort.New(extsort.Config{Types: types, Keys: []int{0}, MemoryBytes: 1, Dir: t.TempDir()})
+	defer s.Close()
+
+	for run := range runs {
+		key := batch.NewConst(schema.Value{Type: types[0], S: fmt.Sprint(run % keys)}, rowsPerRun).ConstAsDict()
+		numbers, texts := batch.NewBuilder(types[1], rowsPerRun), batch.NewBuilder(types[2], rowsPerRun)
+		for row := range rowsPerRun {
+			numbers.Int64(int64(run*rowsPerRun + row))
+			texts.Text(fmt.Sprint(run*rowsPerRun + row))
+		}
+		b := &batch.Batch{Len: rowsPerRun, Cols: []*batch.Vector{key, numbers.Finish(), texts.Finish()}}
+		if err := s.Add(b); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	var got, want []string
+	for key := range keys {
+		for n := range runs * rowsPerRun {
+			if n/rowsPerRun%keys == key {
+				want = append(want, fmt.Sprint(key, n, n))
+			}
+		}
+	}
+	sorted, err := s.Sort()
+	for err == nil {
+		var b *batch.Batch
+		if b, err = sorted.Next(t.Context()); b == nil {
+			break
+		}
+		for row := range b.Len {
+			got = append(got, fmt.Sprintf("%s %d %s", b.Cols[0].Bytes(row), b.Cols[1].Int64(row), b.Cols[2].Bytes(row)))
+		}
+	}
+	if err != nil || !slices.Equal(got, want) {
+		t.Fatalf("%d rows of %d, or not in order: %v", len(got), len(want), err)
+	}
+}

@@ -100,7 +100,7 @@ func (c slotColumn) parse(typ schema.Type) (schema.Value, bool) {
 		Width:  1,
 		Types:  []schema.Type{typ},
 		Fields: []int{0},
-		Forms:  []convert.Form{{RejectCodes: true}},
+		Forms:  []convert.Form{{Handling: convert.Handling{RejectCodes: true}}},
 	}
 	b := convert.NewConverter(plan, nil, nil).Convert(&cell, nil).Batch
 	if b.Len == 0 {

@@ -64,7 +64,8 @@ func TestPlainNumbersMatchParsers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		reader := &cellReader{typ: typ, form: Form{Point: '.', RejectCodes: true}, rules: &Rules{Null: []string{"-999"}}}
+		form := Form{Point: '.', Handling: Handling{RejectCodes: true}}
+		reader := &cellReader{typ: typ, form: form, rules: &Rules{Null: []string{"-999"}}}
 		v := &batch.Vector{Type: typ, I: make([]int64, len(cells)), F: make([]float64, len(cells))}
 		v.W = make([]decimal.Int128, len(cells))
 		rest := new(Converter).numbers(data, cells, reader, v)

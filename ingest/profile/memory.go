@@ -131,7 +131,8 @@ func PriorsOfCorrections(amended *receipt.Receipt) map[string]infer.Prior {
 func (m *Memory) Priors() map[string]infer.Prior {
 	priors := map[string]infer.Prior{}
 	for name, p := range m.Previous.Priors() {
-		p.Form = convert.Form{NullWords: p.Form.NullWords} // its notation may have been a guess
+		// Its notation may have been a guess.
+		p.Form = convert.Form{Handling: convert.Handling{NullWords: p.Form.NullWords}}
 		priors[name] = p
 	}
 	for name, n := range m.Record.Notation {

@@ -68,7 +68,8 @@ func (l *Loader) loadRolling(ctx context.Context, req *Request, opts *SplitOptio
 	}
 	last := months[len(months)-1].Period
 	isLater := func(period string) bool { return supersede.ComparePeriods(period, last) > 0 }
-	if req.Period == "" && r.Results.Amended > 0 && slices.ContainsFunc(r.Results.Periods, isLater) {
+	amendsLater := r.Results != nil && r.Results.Amended > 0 && slices.ContainsFunc(r.Results.Periods, isLater)
+	if req.Period == "" && amendsLater {
 		r.Warn("this export ends in %s, before others of its source, yet its values count as the newest; if it is an "+
 			"old one, revert it and send it with period=%[1]s", last)
 	}

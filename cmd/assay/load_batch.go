@@ -123,7 +123,9 @@ func (l *batchLoad) record(ctx context.Context, name string, r *client.Receipt) 
 		l.loaded++
 	}
 
-	l.accepted += r.Accepted
+	if r.State != receipt.StateHeld { // the summary counts only the rows that queries see
+		l.accepted += r.Accepted
+	}
 	l.rejected += r.Rejected
 	l.excluded += r.Excluded
 	if err := l.printReceipt(name, r); err != nil {

@@ -82,7 +82,7 @@ func Results(r *ingest.Receipt) []string {
 		lines[1] = fmt.Sprintf("earlier versions of these results were sought in %s to %s, "+
 			"and in the periods of their dates", n.From, n.To)
 	}
-	if last := len(r.Months) - 1; last > 0 {
+	if last := len(r.Months) - 1; last > 0 && isCurrent(r) {
 		lines = append(lines, fmt.Sprintf("merged into %s to %s", r.Months[0].Period, r.Months[last].Period))
 	}
 	return lines

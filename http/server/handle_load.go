@@ -34,6 +34,7 @@ func (h loadHandlers) routes() []route {
 		{202, jsonBody[ingest.Receipt](), "the receipt of a delivery that is held for approval"},
 		{201, jsonBody[api.FormResult](), "the outcomes of a form with several files, or of split="},
 		{200, jsonBody[api.FormResult](), "the outcomes of a form or a split that loaded nothing new"},
+		{202, jsonBody[api.FormResult](), "the outcomes of a form or a split of which some file is held"},
 	}
 
 	return []route{

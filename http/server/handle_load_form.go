@@ -214,8 +214,8 @@ func writeForm(w http.ResponseWriter, r *http.Request, out *api.FormResult, firs
 	}
 
 	status := http.StatusOK
-	if slices.ContainsFunc(out.Files, func(f api.FileResult) bool { return f.Status != http.StatusOK }) {
-		status = http.StatusCreated
+	for _, f := range out.Files { // 202 outranks 201, so that a sender who reads only the status learns of a hold
+		status = max(status, f.Status)
 	}
 	if report.Wanted(r) {
 		return report.Write(w, status, report.Form(out))

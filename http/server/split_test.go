@@ -32,3 +32,23 @@ func TestSplitByTheAPI(t *testing.T) {
 	h1.expect(commit, 409, "upload-committed")
 	h1.expect("POST /v1/sql SELECT COUNT(*) FROM visits", 200, "[4]")
 }
+
+func TestAHeldMonthAnswersAsAHeldFile(t *testing.T) {
+	const january, header = "a,P1,2025-01-05\n", "id,patient,taken\n"
+	c := newConsortium(t, setup{})
+	c.administer(`PUT /v1/tables/visits {"columns":[{"name":"id","type":"VARCHAR"},` +
+		`{"name":"patient","type":"VARCHAR"},{"name":"taken","type":"DATE"}]}`)
+	h1, load := c.as("h1"), "PUT /v1/tables/visits/load?source=H1"
+	h1.expect(load+"&period=2025-01 "+header+january, 201, "")
+
+	// January has another file, so it waits for its mode while the later months load.
+	file := header + "b,P2,2025-01-06\nc,P3,2025-02-05\n"
+	h1.expect(load+"&split=month&dry_run=1 "+file, 200, `"loaded":1,"held":1`)
+	h1.expect(load+"&split=month "+file, 202, `"loaded":1,"held":1`)
+	h1.expect(load+"&split=month "+file, 200, `"loaded":0,"held":1,"duplicates":1`)
+
+	// Without a period, one receipt stands for all months.
+	file = header + "d,P4,2025-02-06\ne,P5,2025-03-05\n"
+	h1.expect(load+" "+file, 202, "2025-03: this month is not held")
+	h1.expect("POST /v1/sql SELECT COUNT(*) FROM visits", 200, "[3]")
+}

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Month is one delivery of a rolling export.
+// Month is one delivery of a file with several months.
 type Month struct {
 	Period     string    `json:"period"`
 	DeliveryID schema.ID `json:"delivery_id"`
@@ -19,22 +19,22 @@ type Month struct {
 	Results    *Results  `json:"results,omitempty"`
 }
 
-// SumOfMonths returns the receipt of a whole rolling export. It names the first held month, or else the latest month,
-// and has the counts and warnings of all. months is in calendar order, and not empty.
+// SumOfMonths returns the receipt of a file with several months. It names the first held month, or else the latest
+// one, and has the counts and warnings of all. months is in calendar order, and not empty.
 func SumOfMonths(months []*Receipt) *Receipt {
 	main := months[len(months)-1]
 	if i := slices.IndexFunc(months, func(r *Receipt) bool { return r.State == StateHeld }); i >= 0 {
 		main = months[i]
 	}
 	sum := *main
-	sum.Cut = nil
-	sum.Results = &Results{Periods: []string{}}
+	sum.Cut, sum.Results = nil, nil
 	for _, r := range months {
 		sum.Months = append(sum.Months, Month{
 			Period: r.Period, DeliveryID: r.DeliveryID, Accepted: r.Accepted, Rejected: r.Rejected, State: r.State,
 			Results: r.Results,
 		})
 		if r.Results != nil {
+			sum.Results = cmp.Or(sum.Results, &Results{})
 			sum.Results.add(r.Results)
 		}
 		if r != main {
@@ -75,6 +75,9 @@ func (r *Receipt) addMonth(o *Receipt) {
 	r.Problems = append(r.Problems, o.Problems...)
 	r.FirstRejects = append(r.FirstRejects, o.FirstRejects...)
 	r.FirstRejects = r.FirstRejects[:min(len(r.FirstRejects), reject.MaxFirst)]
+	if r.State == StateHeld && o.State != StateHeld {
+		r.Notes = append(r.Notes, o.Period+": this month is not held, and needs no approval")
+	}
 	if o.Results != nil && o.Results.StillDeleted > 0 {
 		r.Notes = append(r.Notes, o.Period+": "+DescribeStillDeleted(o.Results.StillDeleted))
 	}

@@ -32,7 +32,6 @@ type headerState struct {
 	isSettled bool            // a remembered or a new reading has been looked for
 	recalled  bool            // the reading was remembered, not given
 	isNew     bool            // package blueprint has made the reading
-	note      string          // tells the sender of a new reading
 }
 
 // unclearHeader is the error of a file that needs an answer. It is a refusal only where the file cannot be kept.
@@ -167,7 +166,7 @@ func (ld *load) fitHeader(ctx context.Context, snap *catalog.Snapshot, file *dia
 		}
 		return nil, &unclearHeader{fit.Question, file}
 	}
-	ld.header.note = describeFit(fit)
+	ld.notes = append(ld.notes, describeFit(fit))
 	return fit, nil
 }
 

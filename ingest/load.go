@@ -62,11 +62,12 @@ type load struct {
 	input   dialect.Config // how to open the body
 	amended *Receipt       // of Request.Amends
 	tableID uint32         // reserved for a new table
-	notes   []string       // warnings about the request itself
 	stale   []catalog.Slot // other spellings of the slot that have live data
 	history *history       // of the table, cached per snapshot
 	memory  profile.Memory // of the source
 	wide    wideReading
+
+	warnings, notes []string // about the request and the header, for the receipt
 
 	patients *respell.Choice // nil unless the file is FHIR
 
@@ -104,8 +105,8 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 		return nil, err
 	}
 	if l.lacksPeriod(ctx, req) {
-		ld.notes = append(ld.notes, "the file names no period, so it counts as no month's delivery; revert it, and "+
-			"send it with period=")
+		ld.warnings = append(ld.warnings, "the file names no period, so it counts as no month's delivery; revert "+
+			"it, and send it with period=")
 	}
 	if req.part != nil {
 		ld.body = req.part.survey.ld.body

@@ -102,10 +102,8 @@ func (c *conversion) isMisplaced(outside *slots.Outside) bool {
 
 func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
-	r.Warnings = append(r.Warnings, c.ld.body.Warnings...)
-	r.Notes = append(r.Notes, c.ld.body.Notes...)
-	r.Warnings = append(r.Warnings, c.ld.notes...)
-	r.Warnings = append(r.Warnings, c.reader.Findings().Warnings...)
+	r.Warnings = slices.Concat(r.Warnings, c.ld.body.Warnings, c.ld.warnings, c.reader.Findings().Warnings)
+	r.Notes = slices.Concat(r.Notes, c.ld.body.Notes, c.ld.notes)
 	outside, warning := c.totals.Dates.Result()
 	r.Outside = outside
 	if warning = c.adviseOnDates(outside, warning); warning != "" {
@@ -113,9 +111,6 @@ func (c *conversion) addWarnings(r *Receipt) {
 		if c.isMisplaced(outside) {
 			c.target.Classify(finding.MisplacedMonth, warning)
 		}
-	}
-	if note := c.ld.header.note; note != "" {
-		r.Notes = append(r.Notes, note)
 	}
 	c.adviseWiderTypes(r)
 	if r.Excluded > 0 {

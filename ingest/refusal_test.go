@@ -73,3 +73,23 @@ func TestSmallFileAllowance(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceThatChangesNoResultIsANote(t *testing.T) {
+	r := newRig(t, 0)
+	r.mustSend("t", "k,site\na,x\n", "")
+	for _, c := range []struct{ table, file, query, note string }{
+		{"t", "k,site\nb,x\n", "template=k:DATE", "template= was ignored"},
+		{"t", "k,site\nc,x\n", "member=a.csv", "member= was ignored"},
+		{"t", "k,site\nd,x\n", "sheet=Results", "sheet= was ignored"},
+		{"t", "k,site\ne,x\n", "source=x&source_column=site", "source_column= was ignored"},
+		{"t", "key,site\nf,x\n", "columns=key:k&remember=1", "not remembered"},
+		{"t", "k,site,ward\ng,x,north\n", "", `column "ward" is new`},
+		{"old.name", "k\na\n", "", "does not name a database"},
+	} {
+		got := r.mustSend(c.table, c.file, "mode=append&"+c.query)
+		wantMention(t, got.Notes, c.note)
+		if strings.Contains(strings.Join(got.Warnings, "\n"), c.note) {
+			t.Errorf("the warnings are %q", got.Warnings)
+		}
+	}
+}

@@ -35,8 +35,8 @@ func (ld *load) resolveSlot(snap *catalog.Snapshot, table *schema.Table) {
 	switch {
 	case !req.Amends.IsZero(): // the amended delivery decides
 	case !calendrical && calendar.Resembles(req.Period):
-		ld.notes = append(ld.notes, fmt.Sprintf("period %q is not an unambiguous calendar period, so only the same "+
-			"spelling replaces this delivery; write it like 2025-01", req.Period))
+		ld.warnings = append(ld.warnings, fmt.Sprintf("period %q is not an unambiguous calendar period, so only the "+
+			"same spelling replaces this delivery; write it like 2025-01", req.Period))
 	case calendrical:
 		id := cmp.Or(table, &schema.Table{}).ID
 		slot, stale := ld.periods().Resolve(snap, id, req.Source, req.Period, ld.sender.loadableSources(table))

@@ -32,8 +32,7 @@ func (ld *load) addSlotColumns(snap *catalog.Snapshot, t *infer.Target) (err err
 	for _, c := range ld.req.slotColumns() {
 		switch i := t.Table.Column(c.name); {
 		case i >= 0 && t.Fields[i] >= 0:
-			t.Warnings = append(t.Warnings,
-				fmt.Sprintf("%s_column= was ignored because the file has column %q", c.option, c.name))
+			t.Note(fmt.Sprintf("%s_column= was ignored because the file has column %q", c.option, c.name))
 		case c.value == "":
 			return errs.New(errs.Invalid, "no-slot", "%s_column= needs a value to fill in", c.option).
 				WithHint("add %s=", c.option)

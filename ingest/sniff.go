@@ -52,6 +52,7 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 	s.Rows, s.Sample = s.Sample, s.Sample[:min(len(s.Sample), dialect.SampleRows)]
 	s.Bytes, s.SHA256 = body.Bytes(), body.Digest()
 	s.Member, s.Sheet, s.Warnings = body.Member, body.Sheet, append(s.Warnings, body.Warnings...)
+	s.Notes = append(s.Notes, body.Notes...)
 	if opts.TextTypes {
 		for i := range s.Columns {
 			s.Columns[i].Type = schema.TypeVarchar

@@ -130,7 +130,7 @@ func (ld *load) remember(ctx context.Context, r *Receipt) {
 		At: time.Now().UTC().Truncate(time.Second),
 	}
 	if obstacle := ld.records().Remember(ctx, table, req.Source, confirmed); obstacle != "" {
-		r.Warn("the columns were not remembered, because %s", obstacle)
+		r.Notes = append(r.Notes, "the columns were not remembered, because "+obstacle)
 	}
 }
 

@@ -149,7 +149,7 @@ func (ld *load) runPart(ctx context.Context) (*Receipt, error) {
 	p, snap := ld.req.part, ld.snapshot()
 	surveyed := p.survey.ld
 	ld.state, ld.spool, ld.input, ld.options = inferred, surveyed.spool, surveyed.input, surveyed.options
-	ld.header, ld.headings = surveyed.header, surveyed.headings
+	ld.header, ld.headings, ld.notes = surveyed.header, surveyed.headings, surveyed.notes
 	ld.memory, ld.wide = surveyed.memory, surveyed.wide
 	ld.sha = ld.digest()
 

@@ -56,15 +56,15 @@ func (ld *load) inferredTarget(
 		if err := ld.protectNew(snap, t); err != nil {
 			return nil, err
 		}
-		warnOfDot(t)
+		noteDot(t)
 	}
 	return t, nil
 }
 
-// warnOfDot speaks up if the sender of a new table may think that it goes into a database.
-func warnOfDot(t *infer.Target) {
+// noteDot speaks up if the sender of a new table may think that it goes into a database.
+func noteDot(t *infer.Target) {
 	if database, _, dotted := strings.Cut(t.Table.Name, "."); dotted && t.Table.Database == "" {
-		t.Warnings = append(t.Warnings, fmt.Sprintf("%q does not name a database here: the new table %q is in assay; "+
+		t.Note(fmt.Sprintf("%q does not name a database here: the new table %q is in assay; "+
 			"if that is wrong, drop it and run CREATE DATABASE first", database, t.Table.Name))
 	}
 }

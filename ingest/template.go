@@ -137,7 +137,6 @@ func (r *Request) fixedChoices(t *schema.Table, totals *sink.Totals) []string {
 			creates, t.Name, r.tense("are now", "would be"), naming.Abridge(types)),
 		fmt.Sprintf("later files can at most widen a type; to change one, run: assay table retype %s COLUMN TYPE",
 			t.Name),
-		"later files are matched by these column names; other headers need columns= or a mapping",
 	}
 	if len(empty) > 0 {
 		fixed = append(fixed, "these columns had no values and are text: "+naming.Abridge(empty))

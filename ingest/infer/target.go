@@ -61,6 +61,9 @@ func (t *Target) Find(kind finding.Kind, text string) {
 	t.Classify(kind, text)
 }
 
+// Note adds a remark that changes no result, and so goes to the notes of the receipt.
+func (t *Target) Note(text string) { t.remark(convert.Routine, text) }
+
 func (t *Target) remark(w convert.Weight, text string) {
 	t.Warnings = append(t.Warnings, text)
 	t.Weigh(w, text)
@@ -188,7 +191,7 @@ func Evolve(
 
 	for _, field := range extra {
 		t.addColumn(&def, file.Names[field], field)
-		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q is new", file.Names[field]))
+		t.Note(fmt.Sprintf("column %q is new", file.Names[field]))
 	}
 
 	y := typing{def: &def, existing: len(table.Columns), history: history, evidence: evidence, textTypes: textTypes}

@@ -73,10 +73,10 @@ func Open(ctx context.Context, upload io.Reader, cfg Config) (*Body, error) {
 		b.restore(cfg.Extracted)
 	}
 	if cfg.Member != "" && b.Member == "" {
-		b.Warnings = append(b.Warnings, "member= was ignored, because the file is not a ZIP archive")
+		b.Notes = append(b.Notes, "member= was ignored, because the file is not a ZIP archive")
 	}
 	if cfg.Sheet != "" && b.Sheet == "" {
-		b.Warnings = append(b.Warnings, "sheet= was ignored, because the file is not a workbook")
+		b.Notes = append(b.Notes, "sheet= was ignored, because the file is not a workbook")
 	}
 	return b, nil
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/dialect"
-	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
@@ -40,21 +40,16 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 		return err
 	}
 
-	inherited := &profile.Mapping{Options: ld.amended.Mapping}
-	if err := r.Options.applyMapping(inherited); err != nil {
+	if err := r.Options.applyMapping(ld.amended.Mapping); err != nil {
 		return err
 	}
+	inheritDialect(&r.Options.Options, &ld.amended.Dialect)
+	return r.Options.Validate()
+}
 
-	was := ld.amended.Dialect
-	if was.Format != "" {
-		ld.inheritCellOptions(&was)
-		return r.Options.Validate()
-	}
-
+// inheritDialect fills in the options under which corrected lines are read like the file that rejected them.
+func inheritDialect(o *dialect.Options, was *dialect.Dialect) {
 	declared := dialect.Options{
-		Delimiter:       was.Delimiter,
-		Quote:           was.Quote,
-		Escape:          was.Escape,
 		DateFormat:      was.DateFormat,
 		TimestampFormat: was.TimestampFormat,
 		DateFormats:     was.DateFormats,
@@ -63,23 +58,34 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 		QuotedNull:      was.QuotedNull,
 		Null:            was.Null,
 		Thousands:       was.Thousands,
-		Header:          "0",
-		Skip:            "0",
-		Trailer:         "0",
-	}
-	if was.Quote == "" {
-		declared.Quote, declared.Escape = "none", ""
-	}
-
-	if was.Header != nil && *was.Header {
-		declared.Header = "1"
+		Preset:          was.Preset,
 	}
 	if was.Decimal == "," {
 		declared.Decimal = ","
 	}
-	r.Options.FillFrom(&declared)
-	r.Options.InheritLayout(&was)
-	return r.Options.Validate()
+	if was.RoundPlaces {
+		declared.Places = "round"
+	}
+	if was.CutSubseconds {
+		declared.Subseconds = "cut"
+	}
+	if was.CutFlags {
+		declared.Flags = "cut"
+	}
+	o.FillFrom(&declared)
+	if was.Format != "" { // the rejects of JSON Lines and Parquet come back as JSON Lines
+		return
+	}
+
+	layout := dialect.Options{Delimiter: was.Delimiter, Quote: "none", Header: "0", Skip: "0", Trailer: "0"}
+	if was.Quote != "" {
+		layout.Quote, layout.Escape = was.Quote, was.Escape
+	}
+	if was.Header != nil && *was.Header {
+		layout.Header = "1"
+	}
+	o.FillFrom(&layout)
+	o.InheritLayout(was)
 }
 
 // refuseStrayCorrections recognizes a download of rejects that is sent without amends=. Its few lines would otherwise
@@ -95,12 +101,7 @@ func (ld *load) refuseStrayCorrections(snap *catalog.Snapshot, t *schema.Table, 
 	if r.Period == "" { // a split has yet to find the period
 		earlier = snap.LiveDeliveries(t.ID, r.Source)
 	}
-	for _, h := range snap.HeldOf(t.ID) {
-		if d := &h.Delivery; !h.Rejected && d.Source == r.Source && calendar.Same(d.Period, r.Period) {
-			earlier = append(slices.Clip(earlier), d)
-		}
-	}
-	for _, d := range slices.Backward(earlier) {
+	for _, d := range slices.Backward(slices.Concat(earlier, slots.Held(snap, t.ID, r.Source, r.Period))) {
 		if d.Rejected > snap.Amended(d) {
 			return errs.New(errs.Meaning, "unknown-column", "the file begins with the column error, like the rejected "+
 				"lines of delivery %s; nothing was loaded", d.ID).
@@ -109,22 +110,4 @@ func (ld *load) refuseStrayCorrections(snap *catalog.Snapshot, t *schema.Table, 
 		}
 	}
 	return nil
-}
-
-// inheritCellOptions copies only the cell formats, since rejects of JSON Lines and Parquet come back as JSON Lines.
-func (ld *load) inheritCellOptions(was *dialect.Dialect) {
-	declared := dialect.Options{
-		DateFormat:      was.DateFormat,
-		TimestampFormat: was.TimestampFormat,
-		DateFormats:     was.DateFormats,
-		Decimals:        was.Decimals,
-		TimeZone:        was.TimeZone,
-		QuotedNull:      was.QuotedNull,
-		Null:            was.Null,
-		Thousands:       was.Thousands,
-	}
-	if was.Decimal == "," {
-		declared.Decimal = ","
-	}
-	ld.req.Options.FillFrom(&declared)
 }

@@ -22,19 +22,18 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// conversion is one pass that converts a file to a target. It is set up by newConversion, beginDraft (except in a
-// rehearsal) and start.
+// conversion is one pass that converts a file to a target. It is set up by newConversion, start and, except in a
+// rehearsal, beginDraft.
 type conversion struct {
 	ld     *load
 	file   *dialect.File
 	target *infer.Target
 	config rows.Config
 
-	reader   *rows.Reader
-	stream   *stream // nil unless the target rests on the head of a declared table's file
-	observer observer
-	intake   *write.Intake
-	draft    *write.Draft
+	reader *rows.Reader
+	stream *stream // nil unless the target rests on the head of a declared table's file
+	intake *write.Intake
+	draft  *write.Draft
 
 	// These are for a table with a key.
 	unshelved *supersede.Spool       // the rows, until their keys are compared
@@ -42,8 +41,6 @@ type conversion struct {
 	generated *keyGenerator          // nil unless the file lacks a column of the key
 	keys      *keys.FileComparison   // during an attempt to commit
 	moves     keys.Outcome           // of the same attempt
-
-	numbering sink.LineCounter
 
 	constants constants
 	sources   sourceCheck
@@ -71,30 +68,6 @@ type conversion struct {
 	corrected   reject.Lines        // of that delivery; set by validate
 }
 
-// observer follows a conversion, and stops it by returning an error.
-type observer interface {
-	// observeChunk is called before a chunk is counted.
-	observeChunk(context.Context, *rows.Chunk) error
-	// observeEnd is called at the end of the file, if the observer has seen all of it.
-	observeEnd(context.Context) error
-}
-
-// progressObserver observes a conversion whose types are final.
-type progressObserver struct{ c *conversion }
-
-func (o progressObserver) observeChunk(_ context.Context, chunk *rows.Chunk) error {
-	c := o.c
-	c.ld.progress.update(Progress{
-		Phase:   PhaseConvert,
-		Bytes:   c.reader.Counts.Bytes,
-		Rows:    c.totals.Rows + int64(chunk.Result.Batch.Len),
-		Rejects: c.rejects.Count + int64(len(chunk.Result.Rejects)),
-	})
-	return nil
-}
-
-func (progressObserver) observeEnd(context.Context) error { return nil }
-
 // convert converts a file under its final target and commits it.
 func (ld *load) convert(ctx context.Context, file *dialect.File, target *infer.Target) (*Receipt, error) {
 	c, err := ld.newConversion(file, target)
@@ -108,15 +81,15 @@ func (ld *load) convert(ctx context.Context, file *dialect.File, target *infer.T
 }
 
 func (c *conversion) run(ctx context.Context) (*Receipt, error) {
+	c.start(ctx)
+	defer c.close()
 	if c.ld.req.Rehearse {
 		return c.rehearse(ctx)
 	}
 
-	if err := c.beginDraft(ctx, c.ld.state); err != nil {
+	if err := c.beginDraft(ctx, false); err != nil {
 		return nil, err
 	}
-	c.start(ctx, progressObserver{c})
-	defer c.close()
 	if err := c.write(ctx); err != nil {
 		return nil, err
 	}
@@ -144,7 +117,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 
 	c := &conversion{
 		ld: ld, file: file, target: target,
-		config:    rows.Config{Plan: plan, Debug: ld.loader.cfg.Debug.rows()},
+		config:    rows.Config{Plan: plan, Debug: ld.loader.cfg.Debug.Debug},
 		intake:    intake,
 		totals:    intake.Totals,
 		constants: constants,
@@ -176,33 +149,28 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	return c, nil
 }
 
-// beginDraft creates the draft.
-func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
+// beginDraft creates the draft; see write.Spec for speculative. If it fails, an earlier draft stays in place.
+func (c *conversion) beginDraft(ctx context.Context, speculative bool) error {
 	ld := c.ld
-	spec := c.draftSpec()
-	spec.Speculative = s == speculative && !sink.Defers(c.target.Table)
-	c.draft, err = ld.writer.Begin(ctx, spec)
+	draft, err := ld.writer.Begin(ctx, write.Spec{
+		Table: c.target.Table, ID: ld.id, Source: ld.req.Source, Period: ld.req.Period,
+		Intake: c.intake, Quota: ld.quota(), Durability: ld.durability, Speculative: speculative,
+	})
+	if err == nil {
+		c.draft = draft
+	}
 	return err
 }
 
-func (c *conversion) draftSpec() write.Spec {
-	ld := c.ld
-	return write.Spec{
-		Table: c.target.Table, ID: ld.id, Source: ld.req.Source, Period: ld.req.Period,
-		Intake: c.intake, Quota: ld.quota(), Durability: ld.durability,
-	}
-}
-
 // start starts scanning and converting.
-func (c *conversion) start(ctx context.Context, o observer) {
-	c.observer = o
-	c.reader = rows.Convert(ctx, c.file, c.config)
-}
+func (c *conversion) start(ctx context.Context) { c.reader = rows.Convert(ctx, c.file, c.config) }
 
 // abort discards all output unless it is sealed. The reader keeps scanning.
 func (c *conversion) abort() {
 	c.reader.StopConverting()
-	c.draft.Abort()
+	if c.draft != nil {
+		c.draft.Abort()
+	}
 	c.rejects.Close()
 	c.unshelved.Close()
 	c.erased.Close()
@@ -213,12 +181,26 @@ func (c *conversion) close() {
 	c.abort()
 }
 
-// write fills the draft with all rows.
+// write fills the draft with all rows, or the spool if their keys must be compared first.
 func (c *conversion) write(ctx context.Context) error {
 	if c.unshelved != nil {
-		return c.spoolRows(ctx)
+		return c.eachBatch(ctx, c.unshelved.Add)
 	}
-	return sink.Write(ctx, c.ld.writer.Sort, c.draft.Files, c.target.Table, c.nextBatch)
+	t := c.target.Table
+	return sink.Write(ctx, c.ld.writer.Sort, c.draft.Files, t, sink.Numbered(t, c.nextBatch))
+}
+
+// eachBatch passes all converted rows to consume.
+func (c *conversion) eachBatch(ctx context.Context, consume func(*batch.Batch) error) error {
+	for {
+		b, err := c.nextBatch(ctx)
+		if b == nil {
+			return err
+		}
+		if err := consume(b); err != nil {
+			return err
+		}
+	}
 }
 
 func (c *conversion) nextChunk(ctx context.Context) (*rows.Chunk, error) {
@@ -243,7 +225,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, c.endInput(ctx)
 		}
 
-		if err := c.observer.observeChunk(ctx, chunk); err != nil {
+		if err := c.observeChunk(ctx, chunk); err != nil {
 			return nil, err
 		}
 		c.constants.fill(chunk.Result)
@@ -263,13 +245,24 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		if b := chunk.Batch(sink.Sorts(c.target.Table) && c.unshelved == nil); b.Len > 0 {
-			if c.unshelved == nil { // a spool numbers its rows by itself
-				b = c.numbering.Number(c.target.Table, b, chunk.FirstLine()+c.file.BaseLine)
-			}
 			return b, nil
 		}
 	}
 	return nil, ctx.Err()
+}
+
+// observeChunk is called before a chunk is counted.
+func (c *conversion) observeChunk(ctx context.Context, chunk *rows.Chunk) error {
+	if s := c.ld.speculation; s != nil {
+		return s.observeChunk(ctx, chunk)
+	}
+	c.ld.progress.update(Progress{
+		Phase:   PhaseConvert,
+		Bytes:   c.reader.Counts.Bytes,
+		Rows:    c.totals.Rows + int64(chunk.Result.Batch.Len),
+		Rejects: c.rejects.Count + int64(len(chunk.Result.Rejects)),
+	})
+	return nil
 }
 
 // describeChunk shows the accepted rows to the checks, each of which needs them in their order.
@@ -284,8 +277,8 @@ func (c *conversion) describeChunk(chunk *rows.Chunk, hasOutside bool) {
 
 func (c *conversion) endInput(ctx context.Context) error {
 	c.complete = true
-	if err := c.observer.observeEnd(ctx); err != nil {
-		return err
+	if s := c.ld.speculation; s != nil && s.check(ctx) != nil { // before sorting and writing useless rows
+		return errRefuted
 	}
 	if sink.Sorts(c.target.Table) && !c.ld.req.Rehearse {
 		return c.checkRejects() // before paying for the sort

@@ -3,9 +3,7 @@ package ingest
 import (
 	"context"
 
-	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -21,18 +19,12 @@ func (l *Loader) Convert(
 			"reference, amends and rehearse do not apply", t.Name)
 	}
 
-	// A rehearsal over a catalog of its own runs the real code, and can touch no stored table.
-	cat := &memoryCatalog{catalog.New()}
 	st := &TableState{Table: schema.Table{Name: t.Name, Columns: t.Columns, Codec: schema.CodecNone}}
-	if err := cat.build(ctx, st, ""); err != nil {
-		return nil, err
+	cfg := Config{
+		TempDir: l.cfg.TempDir, MemoryBytes: l.cfg.MemoryBytes, Limits: l.cfg.Limits, Text: l.cfg.Text,
+		Logger: l.cfg.Logger, Reserve: l.cfg.Reserve,
 	}
-	private := assemble(Config{
-		Catalog: cat, Store: noStore{}, TempDir: l.cfg.TempDir, MemoryBytes: l.cfg.MemoryBytes, Limits: l.cfg.Limits,
-		Text: l.cfg.Text, Logger: l.cfg.Logger, Reserve: l.cfg.Reserve,
-	})
-
 	r := *req
-	r.Table, r.Rehearse, r.Ack, r.consume = t.Name, true, write.AckLocal, consume
-	return private.runLoad(access.WithPrincipal(ctx, access.Unrestricted("")), &r)
+	r.consume = consume
+	return rehearseOffline(access.WithPrincipal(ctx, access.Unrestricted("")), cfg, st, r)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/write"
@@ -76,11 +77,9 @@ func (l *Loader) checkDeclaration(ctx context.Context, table string, e EmptyPeri
 	if err != nil {
 		return nil, err
 	}
-	for _, h := range snap.HeldOf(t.ID) {
-		if d := &h.Delivery; !h.Rejected && d.Source == e.Source && calendar.Same(d.Period, e.Period) {
-			return nil, errs.New(errs.Conflict, "period-not-empty", "a delivery for %s awaits approval", e.Period).
-				WithHint("take it back first, or wait for the steward's decision")
-		}
+	if len(slots.Held(snap, t.ID, e.Source, e.Period)) > 0 {
+		return nil, errs.New(errs.Conflict, "period-not-empty", "a delivery for %s awaits approval", e.Period).
+			WithHint("take it back first, or wait for the steward's decision")
 	}
 	return t, nil
 }

@@ -12,27 +12,26 @@ import (
 	"github.com/assaydb/assay/storage/failpoint"
 )
 
-// inspect is the first pass of an inferred load: it spools the body and examines every cell. Afterwards ld.input is
-// pinned to the dialect that it found.
-func (ld *load) inspect(ctx context.Context, body io.Reader) (*infer.Evidence, error) {
+// inspect is the first pass of an inferred load: it spools the body and examines every cell. Afterwards ld.evidence is
+// set, and ld.input is pinned to the dialect that it found.
+func (ld *load) inspect(ctx context.Context, body io.Reader) error {
 	file, err := ld.openBody(ctx, body)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer file.Close()
 
-	evidence, err := ld.examine(ctx, file)
-	if err != nil {
-		return nil, err
+	if ld.evidence, err = ld.examine(ctx, file); err != nil {
+		return err
 	}
 	ld.sha, ld.headings = ld.body.Digest(), file.Headings
 
-	evidence.Warnings = append(evidence.Warnings, file.PathWarnings()...)
+	ld.evidence.Warnings = append(ld.evidence.Warnings, file.PathWarnings()...)
 	ld.input = ld.input.Pinned(file)
 	if file.NeedsReexamination() {
-		return ld.reexamine(ctx, evidence)
+		return ld.reexamine(ctx)
 	}
-	return evidence, nil
+	return nil
 }
 
 // openBody opens the body so that reading it fills the spool.

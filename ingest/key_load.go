@@ -32,19 +32,6 @@ func (c *conversion) screen(chunk *convert.Result) error {
 	return c.erased.Add(lines, c.intake.Screen.Removed, kept)
 }
 
-// spoolRows takes the place of sink.Write.
-func (c *conversion) spoolRows(ctx context.Context) error {
-	for {
-		b, err := c.nextBatch(ctx)
-		if b == nil {
-			return err
-		}
-		if err := c.unshelved.Add(b); err != nil {
-			return err
-		}
-	}
-}
-
 // turnOf is the key that the loads of one source lock, so that those on this node do not overtake each other.
 func turnOf(source string) schema.Digest {
 	return sha256.Sum256([]byte("keys of\x00" + source))
@@ -70,11 +57,9 @@ func (c *conversion) commitInTurn(ctx context.Context) (*Receipt, error) {
 		c.draft.Abort()
 		ld.writer.Discard(c.target.Table.ID, ld.id)
 		ld.id, c.target.Warnings = schema.NewID(), warnings
-		draft, err := ld.writer.Begin(ctx, c.draftSpec())
-		if err != nil {
+		if err := c.beginDraft(ctx, false); err != nil {
 			return nil, err
 		}
-		c.draft = draft
 	}
 }
 

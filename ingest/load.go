@@ -26,24 +26,6 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// state tells where a load's column types come from. It changes only along these arrows:
-//
-//	declared ---------------------------------> convert while receiving -> commit
-//	    | (the head does not prove the default number and date forms)
-//	inferred -> speculative --(guess confirmed)--------------------------> commit
-//	    |            | (guess refuted)
-//	    +------> inferred --------------------> convert from the spool --> commit
-type state uint8
-
-const (
-	// declared: the table fixes the types. One pass, and normally no spool; see stream.
-	declared state = iota
-	// inferred: the types depend on every cell. The body is spooled and examined, then converted.
-	inferred
-	// speculative: as inferred, but the first pass also converts, under the types of the file's head.
-	speculative
-)
-
 // load is one file on its way to a delivery.
 type load struct {
 	loader     *Loader
@@ -53,9 +35,6 @@ type load struct {
 	started    time.Time
 	sender     sender
 	durability write.Durability
-
-	state       state
-	speculation speculation // meaningful in the speculative state only
 
 	body    *unpack.Body
 	spool   *tempfile.File // created by the first pass of an inferred load
@@ -79,8 +58,9 @@ type load struct {
 
 	tableZone string // in which the table reads times that name no zone
 
-	progress progressReporter
-	evidence *infer.Evidence // with which the file was last matched to a table
+	progress    progressReporter
+	evidence    *infer.Evidence // of the whole spool
+	speculation *speculation    // nil unless the first pass has converted the file too
 
 	headings []string // the file's own names for its fields
 	header   headerState
@@ -175,7 +155,7 @@ func (ld *load) unpackConfig() (unpack.Config, error) {
 	table, _ := snap.Table(ld.req.Table)
 	mapping, err := profile.MappingFor(snap, table, ld.req.Source)
 	if mapping != nil {
-		err = opts.applyMapping(mapping)
+		err = opts.applyMapping(mapping.Options)
 	}
 	if err != nil {
 		return unpack.Config{}, err
@@ -209,6 +189,13 @@ func (ld *load) close() {
 	ld.loader.tableIDs.Release(ld.tableID)
 }
 
+// run takes one of three ways, by where the types of the columns come from:
+//
+//	declared: the table fixes them -------------------> convert while receiving -> commit
+//	    | (the head does not prove the default number and date forms)
+//	inferred from every cell -> speculation --(guess confirmed)------------------> commit
+//	    |                           | (guess refuted)
+//	    +---------------------------+-----------------> convert from the spool --> commit
 func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	if ld.req.part != nil {
 		return ld.runPart(ctx)
@@ -222,10 +209,8 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	table, exists := snap.Table(ld.req.Table)
 	inOnePass := exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool && ld.wide.tests == nil
 	if inOnePass && (ld.req.recoversRejects() || !ld.loader.rewriter.IsRetyping(snap, table)) {
-		ld.state = declared
 		return ld.runDeclared(ctx, snap)
 	}
-	ld.state = inferred
 	return ld.runInferred(ctx, ld.body)
 }
 
@@ -274,7 +259,6 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 
 	spoolInstead := func() (*Receipt, error) {
 		file.Close()
-		ld.state = inferred
 		return ld.runInferred(ctx, body.Rewind())
 	}
 	ld.headings = file.Headings
@@ -305,18 +289,17 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 
 // runInferred examines the whole body, then commits it.
 func (ld *load) runInferred(ctx context.Context, body io.Reader) (*Receipt, error) {
-	evidence, err := ld.inspect(ctx, body)
-	if err != nil {
+	if err := ld.inspect(ctx, body); err != nil {
 		return nil, err
 	}
 	failpoint.Hit("load/spooled")
-	return ld.commitSpool(ctx, evidence)
+	return ld.commitSpool(ctx)
 }
 
 // commitSpool converts and commits the spool, again if the table changes meanwhile.
-func (ld *load) commitSpool(ctx context.Context, evidence *infer.Evidence) (*Receipt, error) {
+func (ld *load) commitSpool(ctx context.Context) (*Receipt, error) {
 	for attempt := 1; ; attempt++ {
-		r, err := ld.attempt(ctx, &evidence)
+		r, err := ld.attempt(ctx)
 		if attempt == maxAttempts || !tableChanged(err) {
 			return r, err
 		}
@@ -328,7 +311,7 @@ func (ld *load) commitSpool(ctx context.Context, evidence *infer.Evidence) (*Rec
 }
 
 // attempt derives the target from the evidence and the current table, and commits the file under it.
-func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receipt, error) {
+func (ld *load) attempt(ctx context.Context) (*Receipt, error) {
 	snap := ld.snapshot()
 	if err := ld.authorize(ctx); err != nil { // a private table may have taken the name during the upload
 		return nil, err
@@ -344,34 +327,30 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 	ld.input.Table = cmp.Or(table, ld.input.Table)
 	if exists && ld.recallLostRecord(ctx, table) {
 		ld.discardSpeculation()
-		again, err := ld.reexamine(ctx, *evidence)
-		if err != nil {
+		if err := ld.reexamine(ctx); err != nil {
 			return nil, err
 		}
-		*evidence = again
 	}
 	if err := ld.choosePatients(ctx, snap, table); err != nil {
 		return nil, err
 	}
 	if typesMayChange := !exists || evolves(table); typesMayChange && ld.patients != nil && ld.patients.ChangesNumbers {
-		again, err := ld.reexamine(ctx, *evidence)
-		if err != nil {
+		if err := ld.reexamine(ctx); err != nil {
 			return nil, err
 		}
-		*evidence = again
 	}
-	file, target, err := ld.openTarget(ctx, snap, evidence)
+	file, target, err := ld.openTarget(ctx, snap)
 	if unclear, isUnclear := errors.AsType[*unclearHeader](err); isUnclear {
 		return ld.keep(ctx, unclear)
 	} else if err != nil {
 		return ld.duplicateDespite(ctx, table, err)
 	}
 	defer file.Close()
-	target.Warnings = append(target.Warnings, (*evidence).Warnings...)
-	target.Weigh(convert.Unusual, (*evidence).Warnings...)
+	target.Warnings = append(target.Warnings, ld.evidence.Warnings...)
+	target.Weigh(convert.Unusual, ld.evidence.Warnings...)
 	ld.remarkOnPatients(target)
 
-	if ld.state == speculative && ld.speculation.matches(file, target) {
+	if ld.speculation != nil && ld.speculation.matches(file, target) {
 		return ld.speculation.commit(ctx, file, target)
 	}
 	ld.discardSpeculation()
@@ -379,31 +358,29 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 }
 
 // openTarget opens the spool and derives its target. It replaces the evidence if that does not suffice.
-func (ld *load) openTarget(
-	ctx context.Context, snap *catalog.Snapshot, evidence **infer.Evidence,
-) (*dialect.File, *infer.Target, error) {
+func (ld *load) openTarget(ctx context.Context, snap *catalog.Snapshot) (*dialect.File, *infer.Target, error) {
 	file, err := ld.openSpool(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	target, insufficient, err := ld.deriveTarget(ctx, snap, file, *evidence)
+	target, insufficient, err := ld.deriveTarget(ctx, snap, file)
 	if target != nil {
 		return file, target, nil
 	}
 
 	file.Close()
 	if err == nil && insufficient {
-		*evidence, err = ld.reexamine(ctx, *evidence)
+		err = ld.reexamine(ctx)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	return ld.openTarget(ctx, snap, evidence)
+	return ld.openTarget(ctx, snap)
 }
 
 // deriveTarget returns no target if it has changed how the file is read. The file must then be opened again.
 func (ld *load) deriveTarget(
-	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
+	ctx context.Context, snap *catalog.Snapshot, file *dialect.File,
 ) (_ *infer.Target, needsEvidence bool, _ error) {
 	ld.headings = file.AsSent().Headings
 	if changed, err := ld.settleHeader(ctx, snap, file); changed || err != nil {
@@ -412,11 +389,11 @@ func (ld *load) deriveTarget(
 		return nil, file.IsJSON() || movesCells || len(ld.input.Usual.DateFormats) > 0, err
 	}
 	if ld.wide.tests != nil && !ld.wide.begun {
-		ld.beginUnpivot(file, evidence)
+		ld.beginUnpivot(file)
 		return nil, true, nil
 	}
 
-	target, err := ld.inferredTarget(ctx, snap, file, evidence)
+	target, err := ld.inferredTarget(ctx, snap, file, ld.evidence)
 	if err != nil {
 		return nil, false, err
 	}
@@ -431,9 +408,5 @@ func (ld *load) deriveTarget(
 
 // tableChanged reports whether a commit lost a race against a change to its table.
 func tableChanged(err error) bool {
-	e := errs.As(err)
-	if e == nil || e.Kind != errs.Conflict {
-		return false
-	}
-	return e.Code == errcode.TableChanged || e.Code == "table-exists" || e.Code == errcode.TableIDTaken
+	return errs.Is(err, errs.Conflict) && errcode.Is(err, errcode.TableChanged, "table-exists", errcode.TableIDTaken)
 }

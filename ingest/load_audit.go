@@ -32,13 +32,8 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 }
 
 func (l *Loader) audited(ctx context.Context, req *Request, load func() (*Receipt, error)) (r *Receipt, err error) {
-	entry := audit.Entry{Action: "load", Tables: []string{req.Table}, Object: req.Source, Source: req.Source}
-	if req.Rehearse {
-		entry.Action = "rehearse load"
-	}
-
 	before, _ := l.writerFor(req).Snapshot().Table(req.Table)
-	action := l.cfg.AuditLog.Begin(ctx, entry)
+	action := l.cfg.AuditLog.Begin(ctx, req.auditEntry())
 	if err = action.Wait(ctx); err == nil {
 		r, err = load()
 	}
@@ -60,6 +55,11 @@ func (l *Loader) audited(ctx context.Context, req *Request, load func() (*Receip
 	}
 	action.End(err)
 	return r, err
+}
+
+func (r *Request) auditEntry() audit.Entry {
+	action := r.tense("load", "rehearse load")
+	return audit.Entry{Action: action, Tables: []string{r.Table}, Object: r.Source, Source: r.Source}
 }
 
 // auditDetail gives the state of a load and what it changes about the table, which is nil if the load made it.

@@ -29,43 +29,27 @@ import (
 
 // Config configures a Loader.
 type Config struct {
+	write.Config
+
 	// Pieces shares rewrites among the nodes. Without it they run here.
 	Pieces *pieces.Runner
 	// RunPlan computes a part of a statement's rows. It is needed if a statement has a pieces.Query.
 	RunPlan pieces.PlanRunner
 	// CutParts divides the rows of a materialized view that has so many columns.
 	CutParts func(rows storage.Stream, width int) rewrite.SummaryParts
-	// KeepsCold says that Mirror can be the only copy of a segment.
-	KeepsCold bool
-	// MirrorIsOffsite says that Mirror would outlast the loss of the data directory.
-	MirrorIsOffsite bool
 
-	Store       write.Store
 	Catalog     txn.Catalog
 	Access      *access.Store   // for the masks on new columns; nil writes them to Catalog, unaudited
 	Files       attach.Surveyor // nil disables Attach
-	Mirror      write.Mirror    // nil disables ack=mirror
-	Copies      write.Copies    // nil on a single node
 	Node        string          // this node's ID; empty on a single node
-	Ack         write.Ack       // for requests without one; see write.Writer.ReceiptDurability
 	TempDir     string          // for spools and sort runs; New removes leftovers
 	MemoryBytes int64           // sort buffer of one load; 0 means DefaultMemoryBytes
 	Limits      source.Limits
 	Text        dialect.Limits
 	AuditLog    *audit.Log // optional
 
-	// ListEffect says how a row policy uses a list. If it is nil, every list counts as hiding and admitting.
-	ListEffect access.ListClassifier
-	// WithoutLiterals returns a statement without its literals and comments. If it is nil, no text is recorded.
-	WithoutLiterals func(sql string) string
-	Logger          *slog.Logger
-	Debug           Debug
-
-	Reserve *diskspace.Reserve // free space that uploads leave alone; optional
-	// IsUrgent, if set, reports whether a table hides patients. Its files may use the reserve, and need no mirror.
-	IsUrgent func(table string) bool
-	// Transient says that this node may be switched off at any time, so that ack=local would promise nothing.
-	Transient bool
+	Debug   Debug
+	Reserve *diskspace.Reserve // free space that uploads leave alone, unless their table IsUrgent; optional
 
 	Fetcher     storage.Fetcher             // finds files that are not on this node; optional
 	CheckQuorum func(context.Context) error // fails quickly if this node is cut off; nil on a single node
@@ -76,10 +60,9 @@ type Config struct {
 
 // Debug disables optimizations, so that tests can show that results do not depend on them.
 type Debug struct {
-	PlainScan      bool // scan and parse without the SIMD fast paths
-	NoDictionaries bool // convert without dictionary encoding
-	TwoPasses      bool // never load speculatively
-	SerialSort     bool // sort in the load's own goroutine
+	rows.Debug
+	TwoPasses  bool // never load speculatively
+	SerialSort bool // sort in the load's own goroutine
 }
 
 // Limits of a load.
@@ -105,16 +88,6 @@ type Loader struct {
 
 // New returns a Loader and removes the files that an earlier process left in TempDir.
 func New(cfg Config) (*Loader, error) {
-	if cfg.MemoryBytes <= 0 {
-		cfg.MemoryBytes = DefaultMemoryBytes
-	}
-	if cfg.WithoutLiterals == nil {
-		cfg.WithoutLiterals = func(string) string { return "" }
-	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-
 	if err := os.MkdirAll(cfg.TempDir, 0o700); err != nil {
 		return nil, fmt.Errorf("create temporary directory: %w", err)
 	}
@@ -135,6 +108,15 @@ func New(cfg Config) (*Loader, error) {
 
 // assemble connects the parts of ingest, the lowest first.
 func assemble(cfg Config) *Loader {
+	if cfg.MemoryBytes <= 0 {
+		cfg.MemoryBytes = DefaultMemoryBytes
+	}
+	if cfg.WithoutLiterals == nil {
+		cfg.WithoutLiterals = func(string) string { return "" }
+	}
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
 	if cat, ok := cfg.Catalog.(access.Catalog); ok && cfg.Access == nil {
 		cfg.Access = access.NewStore(cat)
 	}
@@ -143,12 +125,8 @@ func assemble(cfg Config) *Loader {
 	}
 	l := &Loader{cfg: cfg}
 
-	l.writer = write.New(write.Config{
-		Store: cfg.Store, Snapshot: cfg.Catalog.Snapshot, Catalog: cfg.Catalog, Sort: cfg.sort(),
-		Mirror: cfg.Mirror, Copies: cfg.Copies, Ack: cfg.Ack, Transient: cfg.Transient, KeepsCold: cfg.KeepsCold,
-		MirrorIsOffsite: cfg.MirrorIsOffsite, HidesPatients: cfg.IsUrgent,
-		ListEffect: cfg.ListEffect, WithoutLiterals: cfg.WithoutLiterals, Logger: cfg.Logger,
-	})
+	sort := sink.Config{MemoryBytes: cfg.MemoryBytes, TempDir: cfg.TempDir, Serial: cfg.Debug.SerialSort}
+	l.writer = write.New(cfg.Config, cfg.Catalog, sort)
 
 	commits := txn.Config{Catalog: cfg.Catalog, Writer: l.writer, Pieces: cfg.Pieces}
 	commits.BeforeExchange = func(ctx context.Context, t *schema.Table, cmd catalog.Command, mixUp bool) error {
@@ -175,11 +153,3 @@ func (l *Loader) Committer() *txn.Committer { return l.committer }
 
 // Rewriter returns what carries out the node's statements, retypes and erasures.
 func (l *Loader) Rewriter() *rewrite.Rewriter { return l.rewriter }
-
-func (c *Config) sort() sink.Config {
-	return sink.Config{MemoryBytes: c.MemoryBytes, TempDir: c.TempDir, Serial: c.Debug.SerialSort}
-}
-
-func (d Debug) rows() rows.Debug {
-	return rows.Debug{PlainScan: d.PlainScan, NoDictionaries: d.NoDictionaries}
-}

@@ -136,11 +136,9 @@ func ParseOptions(get func(name string) string) (Options, error) {
 	}
 
 	if s := get("max_rejects"); s != "" {
-		m, err := ParseMaxRejects(s)
-		if err != nil {
+		if o.MaxRejects, err = ParseMaxRejects(s); err != nil {
 			return o, err
 		}
-		o.MaxRejects = m
 	}
 	return o, o.Validate()
 }
@@ -151,26 +149,13 @@ func (o *Options) unpackConfig() unpack.Config {
 
 // ParseMode reads mode=replace|append.
 func ParseMode(s string) (Mode, error) {
-	switch s {
-	case "replace":
-		return ModeReplace, nil
-	case "append":
-		return ModeAppend, nil
-	}
-	return ModeDefault, loadoption.Check("mode", s)
+	return map[string]Mode{"replace": ModeReplace, "append": ModeAppend}[s], loadoption.Check("mode", s)
 }
 
-// ParseAck reads ack=local|quorum|mirror.
-func ParseAck(s string) (write.Ack, error) {
-	switch s {
-	case "local":
-		return write.AckLocal, nil
-	case "quorum":
-		return write.AckQuorum, nil
-	case "mirror":
-		return write.AckMirror, nil
-	}
-	return write.AckDefault, loadoption.Check("ack", s)
+// parseAck reads ack=local|quorum|mirror.
+func parseAck(s string) (write.Ack, error) {
+	levels := map[string]write.Ack{"local": write.AckLocal, "quorum": write.AckQuorum, "mirror": write.AckMirror}
+	return levels[s], loadoption.Check("ack", s)
 }
 
 // Digest identifies the options that affect a file's meaning. Reject limits are excluded: they decide whether a file is
@@ -201,19 +186,13 @@ func (o *Options) Digest() schema.Digest {
 	return schema.Digest(sha256.Sum256(text))
 }
 
-// applyMapping fills in the options that the upload leaves undeclared.
-func (o *Options) applyMapping(m *profile.Mapping) error {
-	more, err := ParseOptions(func(name string) string { return m.Options[name] })
+// applyMapping fills in the options that the upload leaves undeclared from those of a mapping.
+func (o *Options) applyMapping(options map[string]string) error {
+	defaults, err := ParseOptions(func(name string) string { return options[name] })
 	if err != nil {
 		return fmt.Errorf("the mapping of the source: %w", err)
 	}
 
-	o.fillFrom(&more)
-	return nil
-}
-
-// fillFrom copies the options that o leaves undeclared from defaults.
-func (o *Options) fillFrom(defaults *Options) {
 	o.FillFrom(&defaults.Options)
 	o.Reading = o.Over(defaults.Reading)
 	o.Member, o.Sheet = cmp.Or(o.Member, defaults.Member), cmp.Or(o.Sheet, defaults.Sheet)
@@ -227,6 +206,7 @@ func (o *Options) fillFrom(defaults *Options) {
 	if !o.MaxRejects.Set && !o.MaxRejects.Counted {
 		o.MaxRejects = defaults.MaxRejects
 	}
+	return nil
 }
 
 // columnParams returns the parameters that assign columns, or nil. Corrections inherit them through the receipt.

@@ -1,6 +1,8 @@
 package ingest
 
 import (
+	"cmp"
+
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/rewrite"
@@ -30,20 +32,10 @@ func ParseRequest(get func(name string) string) (*Request, error) {
 		}
 	}
 
-	var err error
-	if req.Force, err = parseFlag("force", get("force")); err != nil {
-		return nil, err
-	}
-	if req.Rehearse, err = parseFlag("dry_run", get("dry_run")); err != nil {
-		return nil, err
-	}
-	if req.Reference, err = parseFlag("reference", get("reference")); err != nil {
-		return nil, err
-	}
-	if req.Spool, err = parseFlag("spool", get("spool")); err != nil {
-		return nil, err
-	}
-	if req.Remember, err = parseFlag("remember", get("remember")); err != nil {
+	err := cmp.Or(parseFlag(get, "force", &req.Force), parseFlag(get, "dry_run", &req.Rehearse),
+		parseFlag(get, "reference", &req.Reference), parseFlag(get, "spool", &req.Spool),
+		parseFlag(get, "remember", &req.Remember))
+	if err != nil {
 		return nil, err
 	}
 	if text := get("amends"); text != "" {
@@ -58,18 +50,17 @@ func ParseRequest(get func(name string) string) (*Request, error) {
 	if req.Mode, err = ParseMode(get("mode")); err != nil {
 		return nil, err
 	}
-	req.Ack, err = ParseAck(get("ack"))
+	req.Ack, err = parseAck(get("ack"))
 	return req, err
 }
 
-func parseFlag(name, value string) (bool, error) {
-	switch value {
-	case "", "0", "false":
-		return false, nil
-	case "1", "true":
-		return true, nil
+func parseFlag(get func(name string) string, name string, flag *bool) error {
+	value := get(name)
+	*flag = value == "1" || value == "true"
+	if !*flag && value != "" && value != "0" && value != "false" {
+		return errs.New(errs.Invalid, "bad-parameter", "%s=%q is not 1 or 0", name, value)
 	}
-	return false, errs.New(errs.Invalid, "bad-parameter", "%s=%q is not 1 or 0", name, value)
+	return nil
 }
 
 // ParseRetypeRequest parses the parameters of a retype. The caller sets Table and By.
@@ -81,15 +72,6 @@ func ParseRetypeRequest(get func(name string) string) (req *rewrite.RetypeReques
 	if req.Type, err = schema.ParseType(get("type")); err != nil {
 		return nil, err
 	}
-	if req.Force, err = parseFlag("force", get("force")); err != nil {
-		return nil, err
-	}
-
-	if req.Rehearse, err = parseFlag("dry_run", get("dry_run")); err != nil {
-		return nil, err
-	}
-	if req.Job, err = parseFlag("job", get("job")); err != nil {
-		return nil, err
-	}
-	return req, req.Options.Validate()
+	return req, cmp.Or(parseFlag(get, "force", &req.Force), parseFlag(get, "dry_run", &req.Rehearse),
+		parseFlag(get, "job", &req.Job), req.Options.Validate())
 }

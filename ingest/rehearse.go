@@ -8,14 +8,11 @@ import (
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/segment"
 )
 
 // rehearse does everything but write. It converts every record, so that all problems are reported, and tries the commit
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
-	defer c.unshelved.Close()
-	defer c.erased.Close()
 	defer c.endComparison(nil)
 	partitions := sink.NewPartitionCounter(c.target.Table)
 	bounds := receipt.EmptyBounds(c.target.Table)
@@ -28,13 +25,11 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 			}
 		}
 		if consume := c.ld.req.consume; consume != nil {
-			rows := *b
-			rows.Cols, _ = segment.CutLines(c.target.Table, b.Cols)
-			return consume(&rows)
+			return consume(b)
 		}
 		return nil
 	}
-	if err := c.dryRun(ctx, count); err != nil {
+	if err := c.eachBatch(ctx, count); err != nil {
 		return nil, err
 	}
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
@@ -66,13 +61,7 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 
 // rehearseCommit tries the commit on a catalog snapshot.
 func (c *conversion) rehearseCommit(r *Receipt) error {
-	t := c.target.Table
-	one := schema.Segment{ID: schema.NewID(), Table: t.ID, Delivery: c.ld.id, Rows: c.totals.Rows}
-	for _, p := range t.PartitionBy {
-		one.Partition = append(one.Partition, schema.NullValue(p.ResultType(t.Columns[t.ColumnByID(p.Column)].Type)))
-	}
-
-	cmd := c.command(r, []schema.Segment{one})
+	cmd := c.command(r, placeholderSegments(c.target.Table, c.ld.id, c.totals.Rows))
 	res, err := c.ld.snapshot().DryRun(cmd)
 	if err != nil {
 		return txn.Explain(err, c.ld.id)
@@ -83,18 +72,11 @@ func (c *conversion) rehearseCommit(r *Receipt) error {
 	return nil
 }
 
-// dryRun converts the whole file without a draft.
-func (c *conversion) dryRun(ctx context.Context, consume func(*batch.Batch) error) error {
-	c.start(ctx, progressObserver{c})
-	defer c.reader.Close()
-	defer c.rejects.Close()
-	for {
-		b, err := c.nextBatch(ctx)
-		if b == nil {
-			return err
-		}
-		if err := consume(b); err != nil {
-			return err
-		}
+// placeholderSegments stands in for rows that are never written.
+func placeholderSegments(t *schema.Table, delivery schema.ID, rows int64) []schema.Segment {
+	one := schema.Segment{ID: schema.NewID(), Table: t.ID, Delivery: delivery, Rows: rows}
+	for _, p := range t.PartitionBy {
+		one.Partition = append(one.Partition, schema.NullValue(p.ResultType(t.Columns[t.ColumnByID(p.Column)].Type)))
 	}
+	return []schema.Segment{one}
 }

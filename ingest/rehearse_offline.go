@@ -3,10 +3,8 @@ package ingest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"iter"
-	"os"
 	"time"
 
 	"github.com/assaydb/assay/ingest/profile"
@@ -29,26 +27,18 @@ type TableState struct {
 // RehearseOffline rehearses a load without a server, by running the real code over an in-memory catalog. It cannot
 // detect duplicates, and assumes that stored numbers use all digits of their types.
 func RehearseOffline(ctx context.Context, st *TableState, req *Request) (*Receipt, error) {
-	m := catalog.New()
-	cat := &memoryCatalog{m}
+	return rehearseOffline(ctx, Config{}, st, *req)
+}
+
+// rehearseOffline gives a Loader of the configuration a catalog of its own, so that it can touch no stored table.
+func rehearseOffline(ctx context.Context, cfg Config, st *TableState, req Request) (*Receipt, error) {
+	cat := &memoryCatalog{catalog.New()}
 	if err := cat.build(ctx, st, req.Source); err != nil {
 		return nil, err
 	}
-
-	dir, err := os.MkdirTemp("", "assay-rehearsal-")
-	if err != nil {
-		return nil, fmt.Errorf("create temporary directory: %w", err)
-	}
-	defer os.RemoveAll(dir)
-
-	l, err := New(Config{Catalog: cat, Store: noStore{}, TempDir: dir})
-	if err != nil {
-		return nil, err
-	}
-
-	r := *req
-	r.Table, r.Rehearse, r.Ack = st.Table.Name, true, write.AckLocal
-	return l.Load(ctx, &r)
+	cfg.Catalog, cfg.Store = cat, noStore{}
+	req.Table, req.Rehearse, req.Ack = st.Table.Name, true, write.AckLocal
+	return assemble(cfg).Load(ctx, &req)
 }
 
 // memoryCatalog is a catalog without persistence.
@@ -80,21 +70,10 @@ func (c *memoryCatalog) build(ctx context.Context, st *TableState, source string
 		return nil
 	}
 
-	seg := schema.Segment{ID: schema.NewID(), Table: t.ID, Rows: st.Rows}
-	for _, p := range t.PartitionBy {
-		seg.Partition = append(seg.Partition, schema.NullValue(p.ResultType(t.Columns[t.ColumnByID(p.Column)].Type)))
-	}
-
-	now := time.Now().UnixMicro()
+	id, now := schema.NewID(), time.Now().UnixMicro()
 	_, err = c.Propose(ctx, &catalog.CommitDelivery{
-		Delivery: catalog.Delivery{
-			ID:        schema.NewID(),
-			Table:     t.ID,
-			RecordsIn: st.Rows,
-			Accepted:  st.Rows,
-			LoadedAt:  now,
-		},
-		Segments: []schema.Segment{seg}, Expect: t.Version, StartedAt: now,
+		Delivery: catalog.Delivery{ID: id, Table: t.ID, RecordsIn: st.Rows, Accepted: st.Rows, LoadedAt: now},
+		Segments: placeholderSegments(t, id, st.Rows), Expect: t.Version, StartedAt: now,
 	})
 	return err
 }

@@ -26,16 +26,6 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 			return err
 		}
 		ld.input.Corrections = true
-		req.Options.FillFrom(&dialect.Options{Preset: ld.amended.Dialect.Preset})
-		if ld.amended.Dialect.RoundPlaces {
-			req.Options.FillFrom(&dialect.Options{Places: "round"})
-		}
-		if ld.amended.Dialect.CutSubseconds {
-			req.Options.FillFrom(&dialect.Options{Subseconds: "cut"})
-		}
-		if ld.amended.Dialect.CutFlags {
-			req.Options.FillFrom(&dialect.Options{Flags: "cut"})
-		}
 	}
 
 	mapping, err := profile.MappingFor(snap, t, req.Source)
@@ -43,7 +33,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		return err
 	}
 	if mapping != nil {
-		if err := req.Options.applyMapping(mapping); err != nil {
+		if err := req.Options.applyMapping(mapping.Options); err != nil {
 			return err
 		}
 		ld.header.mapped = profile.Reading{Columns: mapping.Columns, Tests: mapping.Tests}

@@ -69,7 +69,7 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		if outcome.Err != nil {
 			return nil, s.loader.committer.Keys().BlameErasure(before, t.ID, outcome.Err)
 		}
-		if out.add(outcome); outcome.Receipt != nil {
+		if outcome.Receipt != nil {
 			p.survey.rejectLines += outcome.Receipt.RejectLines
 			if !outcome.Receipt.Duplicate {
 				ld.id = outcome.Receipt.DeliveryID
@@ -78,9 +78,9 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 	}
 
 	if s.holdTogether(out) {
-		for _, f := range out.Files {
-			if f.Receipt != nil && !f.Receipt.Duplicate {
-				s.loader.writer.Discard(t.ID, f.Receipt.DeliveryID)
+		for _, r := range out.Receipts() {
+			if !r.Duplicate {
+				s.loader.writer.Discard(t.ID, r.DeliveryID)
 			}
 		}
 		return s.tryMonths(ctx, &Split{NotRead: out.NotRead})
@@ -99,18 +99,14 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		}
 	}
 
-	for _, f := range out.Files {
-		if f.Receipt == nil {
-			continue
+	for _, r := range out.Receipts() {
+		if d, committed := ld.snapshot().Delivery(r.DeliveryID); committed {
+			err = ld.awaitDurableCommit(ctx, d)
+		} else if h, held := ld.snapshot().Held(r.DeliveryID); held {
+			err = ld.writer.AwaitHold(ctx, ld.durability, &h.Delivery, ld.snapshot().Index())
 		}
-		if d, committed := ld.snapshot().Delivery(f.Receipt.DeliveryID); committed {
-			if err := ld.awaitDurableCommit(ctx, d); err != nil {
-				return nil, err
-			}
-		} else if h, held := ld.snapshot().Held(f.Receipt.DeliveryID); held {
-			if err := ld.writer.AwaitHold(ctx, ld.durability, &h.Delivery, ld.snapshot().Index()); err != nil {
-				return nil, err
-			}
+		if err != nil {
+			return nil, err
 		}
 	}
 	return out, nil
@@ -118,7 +114,7 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 
 // checkRejects converts the whole file for its refusal, since the limit of a rolling export counts all months.
 func (sv *survey) checkRejects(ctx context.Context, snap *catalog.Snapshot) error {
-	file, target, err := sv.ld.openTarget(ctx, snap, &sv.evidence)
+	file, target, err := sv.ld.openTarget(ctx, snap)
 	if err != nil {
 		return err
 	}
@@ -127,7 +123,9 @@ func (sv *survey) checkRejects(ctx context.Context, snap *catalog.Snapshot) erro
 	if err != nil {
 		return err
 	}
-	if err := c.dryRun(ctx, func(*batch.Batch) error { return nil }); err != nil {
+	c.start(ctx)
+	defer c.close()
+	if err := c.eachBatch(ctx, func(*batch.Batch) error { return nil }); err != nil {
 		return err
 	}
 	return c.checkRejects()
@@ -140,7 +138,7 @@ func (sv *survey) findLastLines(ctx context.Context, snap *catalog.Snapshot, uni
 	if sv.err != nil || sv.groups == nil || len(sv.groups) == 2 && sv.groups[0].records == 0 {
 		return nil
 	}
-	file, target, err := sv.ld.openTarget(ctx, snap, &sv.evidence)
+	file, target, err := sv.ld.openTarget(ctx, snap)
 	if err != nil {
 		return err
 	}
@@ -155,10 +153,11 @@ func (sv *survey) findLastLines(ctx context.Context, snap *catalog.Snapshot, uni
 	if err != nil {
 		return err
 	}
-	defer c.erased.Close()
+	c.start(ctx)
+	defer c.close()
 	dater := slots.Dater{Unit: unit, Zone: c.config.Plan.Rules.Zone}
-	sv.lastLines = supersede.NewLastLines(sv.ld.loader.cfg.sort(), sv.column, dater)
-	if err := c.dryRun(ctx, func(b *batch.Batch) error { return sv.lastLines.Add(t, b) }); err != nil {
+	sv.lastLines = supersede.NewLastLines(sv.ld.writer.Sort, sv.column, dater)
+	if err := c.eachBatch(ctx, func(b *batch.Batch) error { return sv.lastLines.Add(t, b) }); err != nil {
 		return err
 	}
 	return sv.lastLines.Finish(ctx)
@@ -168,12 +167,10 @@ func (sv *survey) findLastLines(ctx context.Context, snap *catalog.Snapshot, uni
 // nothing of a rejected file counts.
 func (s *splitting) holdTogether(out *Split) bool {
 	reason, someLive := "", false
-	for _, f := range out.Files {
-		switch r := f.Receipt; {
-		case r == nil || r.Duplicate && r.State != receipt.StateHeld:
-		case r.State == receipt.StateHeld:
+	for _, r := range out.Receipts() {
+		if r.State == receipt.StateHeld {
 			reason = source.Truncate("in the rows of "+r.Period+": "+r.HeldFor, catalog.MaxReasonBytes)
-		default:
+		} else if !r.Duplicate {
 			someLive = true
 		}
 	}
@@ -203,8 +200,8 @@ func (ld *load) commitMonths(ctx context.Context, tx *txn.Tx, t *schema.Table, o
 		}
 	}
 
-	for _, f := range out.Files {
-		if r := f.Receipt; r != nil && !r.Duplicate {
+	for _, r := range out.Receipts() {
+		if !r.Duplicate {
 			r.CatalogIndex = ld.sender.Index(res.Index)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -33,7 +34,7 @@ var errRefuted = errors.New("the file's types differ from those of its head")
 // maxSpeculativeColumns bounds the width, because every change in the evidence copies the state of all columns.
 const maxSpeculativeColumns = 256
 
-// startSpeculation tries to enter the speculative state. It ignores errors: the second pass reports real ones.
+// startSpeculation reports whether it has set ld.speculation. It ignores errors: the second pass reports real ones.
 func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collector *infer.Collector) bool {
 	firstCSVPass := ld.input.Format == source.CSV && ld.input.Charset == "" && ld.wide.tests == nil
 	if !firstCSVPass || ld.req.Rehearse || ld.loader.cfg.Debug.TwoPasses || file.Width > maxSpeculativeColumns {
@@ -50,18 +51,12 @@ func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collec
 		return false
 	}
 	c, err := ld.newConversion(file, target)
-	if err != nil || c.beginDraft(ctx, speculative) != nil {
+	if err != nil || c.beginDraft(ctx, !sink.Defers(target.Table)) != nil {
 		return false
 	}
 
 	c.config.Watch = collector.StartWatch()
-	ld.state = speculative
-	ld.speculation = speculation{
-		conversion:  c,
-		collector:   collector,
-		snap:        snap,
-		headRecords: head.Counts.Records,
-	}
+	ld.speculation = &speculation{conversion: c, collector: collector, snap: snap, headRecords: head.Counts.Records}
 	return true
 }
 
@@ -78,11 +73,10 @@ func (ld *load) sampleForGuess(snap *catalog.Snapshot, file *dialect.File) *dial
 	return file.Head()
 }
 
-// runSpeculation examines the file to its end. If the conversion stops for any reason, the load returns to the inferred
-// state and the examination continues.
+// runSpeculation examines the file to its end. The examination continues if the conversion stops for any reason.
 func (ld *load) runSpeculation(ctx context.Context) (*infer.Evidence, error) {
-	s, c := &ld.speculation, ld.speculation.conversion
-	c.start(ctx, s)
+	s, c := ld.speculation, ld.speculation.conversion
+	c.start(ctx)
 	defer c.reader.Close()
 
 	if err := c.write(ctx); err != nil {
@@ -101,36 +95,30 @@ func (ld *load) runSpeculation(ctx context.Context) (*infer.Evidence, error) {
 	return s.collector.Finish(c.reader), nil
 }
 
-// discardSpeculation leaves the speculative state and removes the draft, unless it is sealed.
+// discardSpeculation removes the speculative draft, unless it is sealed.
 func (ld *load) discardSpeculation() {
-	if ld.state == speculative {
+	if ld.speculation != nil {
 		ld.speculation.conversion.close()
-		ld.speculation = speculation{}
-		ld.state = inferred
+		ld.speculation = nil
 	}
 }
 
-// observeChunk implements observer.
+// observeChunk adds a converted chunk to the evidence, and stops the conversion if that refutes the guess.
 func (s *speculation) observeChunk(ctx context.Context, chunk *rows.Chunk) error {
 	c := s.conversion
 	changed := s.collector.ObserveConverted(chunk)
 	c.ld.reportInspection(c.reader, s.collector)
 
 	if changed && c.reader.Counts.Records >= s.headRecords {
-		return s.check(ctx, s.collector.Interim(c.reader.Counts))
+		return s.check(ctx)
 	}
 	return nil
 }
 
-// observeEnd implements observer. It avoids sorting and writing rows that are already known to be useless.
-func (s *speculation) observeEnd(ctx context.Context) error {
-	return s.check(ctx, s.collector.Interim(s.conversion.reader.Counts))
-}
-
-// check returns errRefuted if the evidence yields a different target from the guessed one.
-func (s *speculation) check(ctx context.Context, evidence *infer.Evidence) error {
+// check returns errRefuted if the evidence so far yields a different target from the guessed one.
+func (s *speculation) check(ctx context.Context) error {
 	c := s.conversion
-	target, err := c.ld.inferredTarget(ctx, s.snap, c.file, evidence)
+	target, err := c.ld.inferredTarget(ctx, s.snap, c.file, s.collector.Interim(c.reader.Counts))
 	if err != nil || !target.Equal(c.target) {
 		return errRefuted
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
-	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/remedy"
 )
@@ -124,9 +123,7 @@ func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, ro
 	out := &Split{NotRead: listing.NotRead}
 	var first error
 	for _, p := range s.parts {
-		outcome := s.loadAfter(ctx, p, out)
-		out.add(outcome)
-		if outcome.Err != nil && first == nil {
+		if outcome := s.loadAfter(ctx, p, out); outcome.Err != nil && first == nil {
 			first = fmt.Errorf("%s: %w", outcome.Name, outcome.Err)
 		}
 	}
@@ -135,14 +132,9 @@ func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, ro
 
 // auditRefusal records what fails before it becomes a load, which records itself.
 func (s *splitting) auditRefusal(ctx context.Context, err error) {
-	if s.rolling {
-		return
+	if !s.rolling {
+		s.loader.cfg.AuditLog.Begin(ctx, s.req.auditEntry()).End(err)
 	}
-	entry := audit.Entry{Action: "load", Tables: []string{s.req.Table}, Object: s.req.Source, Source: s.req.Source}
-	if s.req.Rehearse {
-		entry.Action = "rehearse load"
-	}
-	s.loader.cfg.AuditLog.Begin(ctx, entry).End(err)
 }
 
 // receive makes the upload readable more than once, and lists its tables.
@@ -344,6 +336,16 @@ func (s *Split) add(o PartOutcome) {
 	default:
 		s.Loaded++
 	}
+}
+
+// Receipts lists those of the parts that have one.
+func (s *Split) Receipts() (all []*Receipt) {
+	for _, f := range s.Files {
+		if f.Receipt != nil {
+			all = append(all, f.Receipt)
+		}
+	}
+	return all
 }
 
 // SplitOf describes deliveries that are the parts of one upload, as far as their receipts tell.

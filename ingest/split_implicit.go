@@ -22,7 +22,7 @@ func (l *Loader) takesMonthsFromDates(ctx context.Context, req *Request) bool {
 // lacksPeriod reports whether a hospital's file names no period, although its table is filled period by period. As one
 // delivery it counts for no month.
 func (l *Loader) lacksPeriod(ctx context.Context, req *Request) bool {
-	if req.Source == "" || req.Period != "" || !req.Amends.IsZero() || req.part != nil || req.consume != nil {
+	if req.Source == "" || req.Period != "" || !req.Amends.IsZero() || req.part != nil {
 		return false
 	}
 	snap := l.cfg.Catalog.Snapshot()

@@ -45,8 +45,8 @@ func (s *splitting) divide(sv *survey, alone bool) []*part {
 	whole := &part{survey: sv, err: sv.err, Part: Part{
 		Names: []string{sv.name}, Member: sv.Member, Sheet: sv.Sheet, DateColumn: sv.column, DateColumns: sv.candidates,
 	}}
-	if sv.evidence != nil {
-		whole.Records = sv.evidence.Counts.Lines()
+	if sv.ld != nil && sv.ld.evidence != nil {
+		whole.Records = sv.ld.evidence.Counts.Lines()
 	}
 	whole.Period, whole.From = s.periodOfWhole(sv, alone)
 	switch {
@@ -148,7 +148,7 @@ func (s *splitting) periodOfWhole(sv *survey, alone bool) (period, from string) 
 func (ld *load) runPart(ctx context.Context) (*Receipt, error) {
 	p, snap := ld.req.part, ld.snapshot()
 	surveyed := p.survey.ld
-	ld.state, ld.spool, ld.input, ld.options = inferred, surveyed.spool, surveyed.input, surveyed.options
+	ld.spool, ld.evidence, ld.input, ld.options = surveyed.spool, surveyed.evidence, surveyed.input, surveyed.options
 	ld.header, ld.headings, ld.notes = surveyed.header, surveyed.headings, surveyed.notes
 	ld.memory, ld.wide = surveyed.memory, surveyed.wide
 	ld.sha = ld.digest()
@@ -164,7 +164,7 @@ func (ld *load) runPart(ctx context.Context) (*Receipt, error) {
 	if err := ld.writer.CheckQuota(ld.quota(), 1); err != nil {
 		return nil, err
 	}
-	return ld.commitSpool(ctx, p.survey.evidence)
+	return ld.commitSpool(ctx)
 }
 
 // isCut reports whether the load takes only some records of its file.
@@ -216,7 +216,7 @@ func (ld *load) recognizeWholeFile(ctx context.Context, snap *catalog.Snapshot, 
 // describeCut adds to a receipt how its rows were chosen.
 func (p *part) describeCut(r *Receipt) {
 	sv := p.survey
-	r.Cut = &receipt.Cut{Column: sv.column, Records: sv.evidence.Counts.Lines(), SHA256: sv.ld.sha}
+	r.Cut = &receipt.Cut{Column: sv.column, Records: sv.ld.evidence.Counts.Lines(), SHA256: sv.ld.sha}
 
 	var guessed int64
 	for _, i := range p.groups {

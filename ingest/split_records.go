@@ -99,10 +99,8 @@ type reservedSpool struct {
 }
 
 func (s reservedSpool) Write(p []byte) (int, error) {
-	if s.reserve != nil {
-		if err := s.reserve.Check(int64(len(p))); err != nil {
-			return 0, err
-		}
+	if err := s.reserve.Check(int64(len(p))); err != nil {
+		return 0, err
 	}
 	return s.File.Write(p)
 }

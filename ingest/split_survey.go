@@ -34,8 +34,7 @@ type survey struct {
 
 	unclear *unclearHeader // if that is err
 
-	ld       *load // owns the spool
-	evidence *infer.Evidence
+	ld *load // owns the spool and the evidence
 
 	column     string // that dates the rows; empty if none does
 	candidates []string
@@ -85,8 +84,8 @@ func (s *splitting) examine(ctx context.Context, sv *survey) (err error) {
 	if _, err := ld.prepare(ctx); err != nil {
 		return err
 	}
-	ld.state, ld.req.Period = inferred, placeholderPeriod
-	if sv.evidence, err = ld.inspect(ctx, ld.body); err != nil {
+	ld.req.Period = placeholderPeriod
+	if err := ld.inspect(ctx, ld.body); err != nil {
 		return err
 	}
 	ld.body.Close() // or every member would keep a copy of the archive
@@ -95,7 +94,7 @@ func (s *splitting) examine(ctx context.Context, sv *survey) (err error) {
 		return err
 	}
 
-	file, target, err := ld.openTarget(ctx, ld.snapshot(), &sv.evidence)
+	file, target, err := ld.openTarget(ctx, ld.snapshot())
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ type stream struct {
 	chunk        rows.Chunk
 }
 
-// beginStream must precede beginDraft. snap is the catalog from which the target was derived.
+// beginStream must precede start. snap is the catalog from which the target was derived.
 func (c *conversion) beginStream(snap *catalog.Snapshot) error {
 	collector, err := infer.NewCollector(c.file)
 	if err != nil {

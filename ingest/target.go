@@ -71,23 +71,22 @@ func noteDot(t *infer.Target) {
 
 // reexamine examines every cell of the spool. That is needed if the first pass skipped words that matter, or did not
 // know enough about the keys of JSON Lines.
-func (ld *load) reexamine(ctx context.Context, first *infer.Evidence) (*infer.Evidence, error) {
+func (ld *load) reexamine(ctx context.Context) error {
 	file, err := ld.openSpool(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer file.Close()
 	evidence, err := ld.examineAll(ctx, file)
 	if err == nil {
-		evidence.Warnings = first.Warnings
+		evidence.Warnings, ld.evidence = ld.evidence.Warnings, evidence
 	}
-	return evidence, err
+	return err
 }
 
 func (ld *load) evolve(
 	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
 ) (*infer.Target, error) {
-	ld.evidence = evidence
 	if err := ld.refuseStrayCorrections(snap, table, file); err != nil {
 		return nil, err
 	}

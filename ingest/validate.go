@@ -60,7 +60,7 @@ func (c *conversion) checkRejects() error {
 	o, s, records := &c.ld.req.Options, &c.rejects.Summary, c.reader.Counts.Lines()
 	lines := s.Lines
 	if req := c.ld.req; req.isRolling() { // the limit is for the whole file
-		lines, records = lines+req.part.survey.rejectLines, req.part.survey.evidence.Counts.Lines()
+		lines, records = lines+req.part.survey.rejectLines, req.part.survey.ld.evidence.Counts.Lines()
 	}
 	if s.Count > 0 && o.BadRow == RejectFile || o.MaxRejects.Exceeded(lines, records+s.Lines-s.Count) {
 		return c.tooManyRejects()

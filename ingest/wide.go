@@ -22,8 +22,8 @@ type wideReading struct {
 }
 
 // beginUnpivot makes the spool open with one record for each result. The file must then be examined again.
-func (ld *load) beginUnpivot(sent *dialect.File, evidence *infer.Evidence) {
-	ld.wide.asSent, _ = infer.NewTable(catalog.New().Snapshot(), "sent", sent, evidence, false) // nil without rows
+func (ld *load) beginUnpivot(sent *dialect.File) {
+	ld.wide.asSent, _ = infer.NewTable(catalog.New().Snapshot(), "sent", sent, ld.evidence, false) // nil without rows
 	ld.wide.begun = true
 }
 

@@ -18,12 +18,6 @@ func Command(file, table string, params map[string]string) string {
 		case "filename", "dry_run":
 		case "source", "period":
 			words = append(words, "--"+name, naming.ShellQuote(value))
-		case "remember":
-			if value == "1" {
-				words = append(words, "--remember")
-				continue
-			}
-			fallthrough
 		default:
 			words = append(words, "--set", naming.ShellQuote(name+"="+value))
 		}

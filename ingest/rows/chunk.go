@@ -53,9 +53,6 @@ func (c *Chunk) Span() (bytes int64) {
 	return bytes
 }
 
-// FirstLine returns the line on which the first record begins. The chunk must not be empty.
-func (c *Chunk) FirstLine() int64 { return c.Records[0].Line }
-
 // Batch returns the converted rows. Unless retain is set, their memory is reused after the next call to Reader.Next.
 func (c *Chunk) Batch(retain bool) *batch.Batch {
 	b := c.Result.Batch

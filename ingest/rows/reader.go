@@ -23,7 +23,10 @@ const (
 )
 
 // Debug disables optimizations in tests.
-type Debug struct{ PlainScan, NoDictionaries bool }
+type Debug struct {
+	PlainScan      bool // scan and parse without the SIMD fast paths
+	NoDictionaries bool // convert without dictionary encoding
+}
 
 // Config configures a converting Reader.
 type Config struct {

@@ -56,6 +56,15 @@ func (l *sortLayout) extend(b *batch.Batch) *batch.Batch {
 	return out
 }
 
+// partitionOf returns the partition of a row of an extended batch.
+func (l *sortLayout) partitionOf(b *batch.Batch, row int) []schema.Value {
+	values := make([]schema.Value, len(l.parts))
+	for i, column := range l.parts {
+		values[i] = b.Cols[column].Value(row)
+	}
+	return values
+}
+
 func (l *sortLayout) newSorter(cfg Config) *extsort.Sorter {
 	return extsort.New(extsort.Config{
 		Types:       l.types,
@@ -97,7 +106,7 @@ func (l *sortLayout) writePartitions(ctx context.Context, it *extsort.Iterator, 
 			return TooManyPartitions(l.table)
 		}
 
-		values := c.values()
+		values := l.partitionOf(b, c.pos)
 		if err := draft.Write(ctx, values, func(ctx context.Context) (*batch.Batch, error) {
 			return c.next(ctx, values)
 		}); err != nil {

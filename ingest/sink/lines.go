@@ -10,33 +10,23 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// LineCounter gives the rows of a file their schema.RowLineID. The zero value is ready to use.
-type LineCounter struct{ next int64 }
-
-// Number appends the lines to a batch, if the table keeps them. firstLine is where the batch begins in the file, which
-// keeps the numbers in order when several nodes convert parts of it.
-func (c *LineCounter) Number(t *schema.Table, b *batch.Batch, firstLine int64) *batch.Batch {
-	if !t.KeepsLines() {
-		return b
-	}
-	c.next = max(c.next, firstLine)
-	lines := &batch.Vector{Type: schema.TypeInt64, Len: b.Len, I: make([]int64, b.Len)}
-	for row := range lines.I {
-		lines.I[row] = c.next
-		c.next++
-	}
-	return &batch.Batch{Len: b.Len, Cols: append(slices.Clip(b.Cols), lines)}
-}
-
-// Numbered appends lines to the rows of a stream, in their order.
+// Numbered appends schema.RowLineID to the rows of a stream, in their order, if the table keeps it.
 func Numbered(t *schema.Table, next storage.Stream) storage.Stream {
-	var lines LineCounter
+	var line int64
 	return func(ctx context.Context) (*batch.Batch, error) {
 		b, err := next(ctx)
 		if b == nil || err != nil {
 			return nil, err
 		}
-		return lines.Number(t, b.Compact(), 0), nil
+		if b = b.Compact(); !t.KeepsLines() {
+			return b, nil
+		}
+		lines := &batch.Vector{Type: schema.TypeInt64, Len: b.Len, I: make([]int64, b.Len)}
+		for row := range lines.I {
+			lines.I[row] = line
+			line++
+		}
+		return &batch.Batch{Len: b.Len, Cols: append(slices.Clip(b.Cols), lines)}, nil
 	}
 }
 

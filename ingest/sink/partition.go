@@ -2,6 +2,7 @@ package sink
 
 import (
 	"context"
+	"slices"
 	"sort"
 
 	"github.com/assaydb/assay/ingest/extsort"
@@ -31,26 +32,6 @@ func (c *partitionSplitter) peek(ctx context.Context) (*batch.Batch, error) {
 	return c.cur, nil
 }
 
-// values returns the partition of the next row.
-func (c *partitionSplitter) values() []schema.Value { return c.at(c.pos) }
-
-func (c *partitionSplitter) at(row int) []schema.Value {
-	out := make([]schema.Value, len(c.layout.parts))
-	for i, j := range c.layout.parts {
-		out[i] = c.cur.Cols[j].Value(row)
-	}
-	return out
-}
-
-func (c *partitionSplitter) same(row int, values []schema.Value) bool {
-	for i, v := range c.at(row) {
-		if v != values[i] {
-			return false
-		}
-	}
-	return true
-}
-
 // next returns the next rows of a partition, or nil at its end. A partition's rows are contiguous, so binary search
 // finds the boundary.
 func (c *partitionSplitter) next(ctx context.Context, values []schema.Value) (*batch.Batch, error) {
@@ -60,8 +41,9 @@ func (c *partitionSplitter) next(ctx context.Context, values []schema.Value) (*b
 	}
 
 	lo, n := c.pos, b.Len-c.pos
-	if !c.same(b.Len-1, values) {
-		n = sort.Search(n, func(i int) bool { return !c.same(lo+i, values) })
+	isBeyond := func(i int) bool { return !slices.Equal(c.layout.partitionOf(b, lo+i), values) }
+	if isBeyond(n - 1) {
+		n = sort.Search(n, isBeyond)
 	}
 	if n == 0 {
 		return nil, nil
@@ -95,16 +77,10 @@ func (p *PartitionCounter) Add(b *batch.Batch) {
 	b = p.layout.extend(b)
 	var last []schema.Value
 	for row := range b.Len {
-		values := make([]schema.Value, len(p.layout.parts))
-		same := last != nil
-		for i, j := range p.layout.parts {
-			values[i] = b.Cols[j].Value(row)
-			same = same && values[i] == last[i]
-		}
-		if !same {
+		if values := p.layout.partitionOf(b, row); !slices.Equal(values, last) {
 			p.seen[p.layout.table.PartitionPath(values)] = true
+			last = values
 		}
-		last = values
 	}
 }
 

@@ -106,20 +106,6 @@ func (p *Profile) Values() [][]string {
 	return out
 }
 
-// Merge adds the Values of another profile of the same columns.
-func (p *Profile) Merge(texts [][]string) {
-	for i, list := range texts {
-		if list == nil {
-			p.codes[i] = nil
-		}
-		for _, text := range list {
-			if p.codes[i] != nil && !addCode(p.codes[i], []byte(text)) {
-				p.codes[i] = nil
-			}
-		}
-	}
-}
-
 // CodeSets returns the hashed values of each column, within the budget of one receipt.
 func (p *Profile) CodeSets() []CodeSet {
 	sets := make([]CodeSet, len(p.codes))
@@ -154,9 +140,8 @@ func packCodes(seen map[string]bool) CodeSet {
 func (s CodeSet) Len() int { return len(s) / 8 }
 
 // Contains reports whether text is in the set.
-func (s CodeSet) Contains(text string) bool { return s.containsHash(xxh3.HashString(text)) }
-
-func (s CodeSet) containsHash(h uint64) bool {
+func (s CodeSet) Contains(text string) bool {
+	h := xxh3.HashString(text)
 	for i := 0; i+8 <= len(s); i += 8 {
 		if binary.BigEndian.Uint64(s[i:]) == h {
 			return true

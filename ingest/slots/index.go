@@ -50,7 +50,10 @@ func (x *Index) Resolve(
 		}
 	}
 	if len(live) == 0 {
-		return heldSlot(snap, table, named(source, p.String())), nil
+		if held := Held(snap, table, source, p.String()); len(held) > 0 {
+			return held[0].Slot(), nil // or its approval would double the period
+		}
+		return named(source, p.String()), nil
 	}
 
 	slices.SortStableFunc(live, func(a, b *catalog.Delivery) int { return cmp.Compare(b.LoadedAt, a.LoadedAt) })
@@ -64,14 +67,14 @@ func named(source, period string) catalog.Slot {
 	return catalog.Slot{Source: source, Period: period, Named: true}
 }
 
-// heldSlot prefers the spelling of a held delivery, whose approval would otherwise double the period.
-func heldSlot(snap *catalog.Snapshot, table uint32, slot catalog.Slot) catalog.Slot {
+// Held lists the deliveries of a source that await approval for a period, under any spelling.
+func Held(snap *catalog.Snapshot, table uint32, source, period string) (held []*catalog.Delivery) {
 	for _, h := range snap.HeldOf(table) {
-		if d := &h.Delivery; !h.Rejected && d.Source == slot.Source && calendar.Same(d.Period, slot.Period) {
-			return d.Slot()
+		if d := &h.Delivery; !h.Rejected && d.Source == source && calendar.Same(d.Period, period) {
+			held = append(held, d)
 		}
 	}
-	return slot
+	return held
 }
 
 // missplit returns the slots that earlier releases derived from a file name whose period contains the pattern's

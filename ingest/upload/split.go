@@ -78,11 +78,9 @@ func (s *Store) rehearsedBefore(u *upload) (parts []check.Rehearsed) {
 
 // abridge drops what grows with the table's width, so that the outcome fits into a job. It returns the deliveries.
 func abridge(split *ingest.Split) (deliveries []schema.ID) {
-	for _, part := range split.Files {
-		if r := part.Receipt; r != nil {
-			r.Columns, r.Segments = []receipt.Column{}, []receipt.Segment{}
-			deliveries = append(deliveries, r.DeliveryID)
-		}
+	for _, r := range split.Receipts() {
+		r.Columns, r.Segments = []receipt.Column{}, []receipt.Segment{}
+		deliveries = append(deliveries, r.DeliveryID)
 	}
 	return deliveries
 }

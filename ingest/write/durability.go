@@ -1,7 +1,6 @@
 package write
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"time"
@@ -39,7 +38,7 @@ type Ack uint8
 
 // The ack levels, weakest first.
 const (
-	AckDefault Ack = iota // use Config.Ack
+	AckDefault Ack = iota // see Writer.Durability and Writer.ReceiptDurability
 	AckLocal              // this node's disk
 	AckQuorum             // two nodes, or the object store
 	AckMirror             // the object store
@@ -63,7 +62,7 @@ func (w *Writer) Durability(asked Ack) (Durability, error) {
 		peers, replicas = w.Copies.Replication()
 	}
 
-	d := Durability{Ack: cmp.Or(asked, w.Ack), Clustered: peers > 0}
+	d := Durability{Ack: asked, Clustered: peers > 0}
 	if d.Ack == AckDefault {
 		d.Ack = AckLocal
 		if d.Clustered && replicas > 1 {
@@ -88,8 +87,8 @@ func (w *Writer) Durability(asked Ack) (Durability, error) {
 // must take effect even while the store is down. The node waits for the mirror after such a commit.
 func (w *Writer) ReceiptDurability(asked Ack, table string) (Durability, error) {
 	d, err := w.Durability(asked)
-	isSingleCopy := cmp.Or(asked, w.Ack) == AckDefault && d.Ack == AckLocal
-	if isSingleCopy && w.MirrorIsOffsite && (w.HidesPatients == nil || !w.HidesPatients(table)) {
+	isSingleCopy := asked == AckDefault && d.Ack == AckLocal
+	if isSingleCopy && w.MirrorIsOffsite && (w.IsUrgent == nil || !w.IsUrgent(table)) {
 		d.Ack, d.isImplied = AckMirror, true
 	}
 	return d, err

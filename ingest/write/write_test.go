@@ -72,10 +72,14 @@ func TestWhereFilesGo(t *testing.T) {
 		s := ingesttest.New(t)
 		cfg := s.Writer().Config
 		cfg.Copies, cfg.Mirror = peers{destinations: &c.to}, mirror{destinations: &c.to}
-		cfg.Ack, cfg.Transient = c.ack, c.transient
+		cfg.Transient = c.transient
+		w := write.New(cfg, s.Writer().Catalog, s.Writer().Sort)
+		if c.ack != write.AckDefault {
+			c.spec.Durability = ingesttest.Must(w.Durability(c.ack))
+		}
 		c.spec.Table, c.spec.ID = s.Table(), schema.NewID()
 
-		d := ingesttest.Must(write.New(cfg).WriteDelivery(t.Context(), c.spec, s.Stream("1,p1,5.0"), asItIs))
+		d := ingesttest.Must(w.WriteDelivery(t.Context(), c.spec, s.Stream("1,p1,5.0"), asItIs))
 		if s.Store.HasReplica(storage.SegmentReplica(&d.Sealed.Segments[0])) {
 			c.to.sent = append(c.to.sent, "local")
 		}

@@ -38,28 +38,22 @@ type Store interface {
 
 // Config configures a Writer.
 type Config struct {
-	Store Store
-	// Snapshot returns the newest catalog.
-	Snapshot func() *catalog.Snapshot
-	// Catalog takes the records that searches for patients' numbers leave.
-	Catalog renumber.Catalog
-	Sort    sink.Config
-
+	Store  Store
 	Mirror Mirror // nil disables AckMirror
 	Copies Copies // nil on a single node
-	Ack    Ack    // for writes that ask for none
+
 	// Transient says that this node may be switched off at any time, so that AckLocal would promise nothing.
 	Transient bool
 	// KeepsCold says that Mirror can be the only copy of a segment.
 	KeepsCold bool
 	// MirrorIsOffsite says that Mirror would outlast the loss of the data directory.
 	MirrorIsOffsite bool
-	// HidesPatients, if set, reports whether a table is a list that hides patients.
-	HidesPatients func(table string) bool
+	// IsUrgent, if set, reports whether a table is a list that hides patients. Its files need no mirror.
+	IsUrgent func(table string) bool
 
 	// ListEffect says how a row policy uses a list. If it is nil, every list counts as hiding and admitting.
 	ListEffect access.ListClassifier
-	// WithoutLiterals returns an SQL statement without its literals and comments.
+	// WithoutLiterals returns an SQL statement without its literals and comments. Without it, no text is recorded.
 	WithoutLiterals func(sql string) string
 	Logger          *slog.Logger
 }
@@ -68,17 +62,22 @@ type Config struct {
 // that all of them follow when At switches to the snapshot of a transaction.
 type Writer struct {
 	Config
+	Snapshot func() *catalog.Snapshot // the newest catalog; see At
+	Catalog  renumber.Catalog         // takes the records that searches for patients' numbers leave
+	Sort     sink.Config
+
 	policies *access.Cache
 	erased   *erasure.Cache
 	twins    func() *sources.Twins
 }
 
 // New returns a Writer.
-func New(cfg Config) *Writer {
+func New(cfg Config, cat renumber.Catalog, sort sink.Config) *Writer {
 	var index sources.Index
 	return &Writer{
-		Config: cfg, policies: &access.Cache{}, erased: &erasure.Cache{},
-		twins: func() *sources.Twins { return index.Twins(cfg.Snapshot()) },
+		Config: cfg, Snapshot: cat.Snapshot, Catalog: cat, Sort: sort,
+		policies: &access.Cache{}, erased: &erasure.Cache{},
+		twins: func() *sources.Twins { return index.Twins(cat.Snapshot()) },
 	}
 }
 

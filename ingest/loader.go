@@ -92,6 +92,7 @@ func New(cfg Config) (*Loader, error) {
 		return nil, fmt.Errorf("create temporary directory: %w", err)
 	}
 
+	// The last two are what a crash of an earlier release may have left.
 	for _, pattern := range []string{"sort-*.run", "spool-*", "rejects-*.zst", "share-*"} {
 		left, err := filepath.Glob(filepath.Join(cfg.TempDir, pattern))
 		if err != nil {

@@ -1,7 +1,6 @@
 package inbox
 
 import (
-	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -50,15 +49,16 @@ func (b *Inboxes) Redact(scrub func(string) string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	for _, dir := range dirs {
-		files, err := openFileProgress(filepath.Join(b.cfg.Dir, errorsDir, dir.Name()), b.cfg.Logger)
+	for _, d := range dirs {
+		dir := filepath.Join(b.cfg.Dir, errorsDir, d.Name())
+		objects, err := readObjects(dir, b.cfg.Logger)
 		if err != nil {
 			return err
 		}
-		for _, o := range files.all() {
+		for _, o := range objects {
 			if clean := scrub(o.Error); clean != o.Error {
 				o.Error = clean
-				if err := files.save(context.Background(), o); err != nil {
+				if err := writeObject(dir, o); err != nil {
 					return err
 				}
 			}

@@ -116,7 +116,7 @@ func (b *Inboxes) current() map[string]*poller {
 		if old := b.pollers[e.Name]; old != nil && old.runs(&e) {
 			next[e.Name] = old
 		} else {
-			next[e.Name] = b.start(e, b.progressInCatalog(e), old)
+			next[e.Name] = b.start(e, old)
 		}
 	}
 	for name, old := range b.pollers {

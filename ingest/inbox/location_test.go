@@ -13,7 +13,6 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
-	"github.com/assaydb/assay/ingest/queue"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog/catalogtest"
 	"github.com/assaydb/assay/storage/errs"
@@ -41,18 +40,15 @@ func scanTwice(t *testing.T, endpoint, bucket, pattern string) (recorder, []inbo
 	t.Setenv("AWS_ENDPOINT_URL", endpoint+"/not-the-root")
 
 	loaded, now := recorder{}, time.Now()
-	w, err := inbox.Open(t.Context(), inbox.Config{
-		Dir: t.TempDir(), Roots: []string{"s3://" + bucket + "/in?endpoint=" + endpoint}, Loader: loaded,
-		Queue: queue.New(queue.Config{Slots: 1}), Now: func() time.Time { return now },
-		Spec: inbox.Spec{Location: "s3://" + bucket + "/in", Pattern: pattern, Table: "t"},
-	})
-	for i := 0; i < 2 && err == nil; i++ {
-		err, now = w.Scan(t.Context()), now.Add(time.Hour)
+	spec := inbox.Spec{Location: "s3://" + bucket + "/in", Pattern: pattern, Table: "t"}
+	w := inbox.OpenWatch(t, "s3://"+bucket+"/in?endpoint="+endpoint, spec, loaded, func() time.Time { return now })
+	for range 2 {
+		if err := w.Scan(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		now = now.Add(time.Hour)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return loaded, w.Objects("")
+	return loaded, w.Objects()
 }
 
 func TestLoadsOnceFromEveryServer(t *testing.T) {

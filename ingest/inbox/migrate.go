@@ -29,7 +29,7 @@ const (
 // localInbox is such a directory.
 type localInbox struct {
 	entry
-	progress *fileProgress
+	objects []Object
 }
 
 // Migrate moves a node's own inboxes into the catalog. It must precede OpenInboxes, and can be repeated.
@@ -82,7 +82,7 @@ func (b *Inboxes) readLocal(dir string) (l localInbox, _ error) {
 	l.Owner = saved.Owner{Name: spec.Owner.Name, UserID: spec.Owner.UserID}
 	l.Body = body{Spec: spec.Spec, Credential: spec.Owner}
 	l.state = state{Home: b.cfg.Node, Node: b.cfg.Node}
-	l.progress, err = openFileProgress(filepath.Join(dir, objectsDir), b.cfg.Logger)
+	l.objects, err = readObjects(filepath.Join(dir, objectsDir), b.cfg.Logger)
 	return l, err
 }
 
@@ -133,7 +133,7 @@ func (b *Inboxes) copyToCatalog(ctx context.Context, l localInbox) error {
 
 	e := all[i]
 	failpoint.Hit("upgrade/inbox-begun")
-	if err := b.progressInCatalog(e).save(ctx, l.progress.all()...); err != nil {
+	if err := b.progressOf(e).save(ctx, l.objects...); err != nil {
 		return err
 	}
 	e.state.Migrating = false

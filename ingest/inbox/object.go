@@ -1,7 +1,6 @@
 package inbox
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -102,10 +101,3 @@ func (o *Object) requeue() {
 }
 
 func byKey(a, b Object) int { return strings.Compare(a.Key, b.Key) }
-
-// inState filters objects in place, unless state is empty, and sorts them.
-func inState(objects []Object, state string) []Object {
-	objects = slices.DeleteFunc(objects, func(o Object) bool { return state != "" && o.State != state })
-	slices.SortFunc(objects, byKey)
-	return objects
-}

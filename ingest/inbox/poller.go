@@ -18,7 +18,7 @@ import (
 type poller struct {
 	entry
 	inboxes  *Inboxes
-	progress progress
+	progress *progress
 	stop     context.CancelFunc
 	ended    chan struct{}
 	wake     chan struct{}
@@ -30,10 +30,11 @@ type poller struct {
 }
 
 // start starts a poller, which first waits for the end of its predecessor, if there is one.
-func (b *Inboxes) start(e entry, records progress, predecessor *poller) *poller {
+func (b *Inboxes) start(e entry, predecessor *poller) *poller {
 	ctx, stop := context.WithCancel(e.runsAs().Context(b.ctx))
 	p := &poller{
-		entry: e, inboxes: b, progress: records, stop: stop, ended: make(chan struct{}), wake: make(chan struct{}, 1),
+		entry: e, inboxes: b, progress: b.progressOf(e), stop: stop,
+		ended: make(chan struct{}), wake: make(chan struct{}, 1),
 	}
 	b.wg.Go(func() {
 		defer close(p.ended)
@@ -144,18 +145,6 @@ func (p *poller) checkMigration() error {
 		p.state.Home).WithHint("start that node; if it is lost, go on without it with assay inbox resume")
 }
 
-func (p *poller) open(ctx context.Context) (*Watch, error) {
-	b := p.inboxes
-	cfg := Config{
-		Spec: p.Body.Spec, Roots: b.cfg.Roots, Loader: b.cfg.Loader, Queue: b.cfg.Queue,
-		Logger: b.cfg.Logger.With("inbox", p.Name), progress: p.progress,
-	}
-	if p.state.Guarded {
-		cfg.admit = p.refuseWithdrawn
-	}
-	return Open(ctx, cfg)
-}
-
 func (p *poller) scan(ctx context.Context) (every time.Duration, err error) {
 	w := p.watch // only this goroutine writes it
 	if w == nil {
@@ -170,17 +159,17 @@ func (p *poller) scan(ctx context.Context) (every time.Duration, err error) {
 
 	// Without rights the files wait, instead of failing one by one.
 	if authorize := p.inboxes.cfg.Authorize; authorize != nil && authorize(ctx) != nil {
-		return w.Every(), errs.New(errs.Denied, "inbox-paused",
+		return w.spec.every, errs.New(errs.Denied, "inbox-paused",
 			"the inbox is paused, because its owner %q no longer has the rights for it", p.Owner.Name).
 			WithHint("restore the rights; or %s", p.Object().Remedy())
 	}
 	if p.waits() {
-		return w.Every(), w.preview(ctx)
+		return w.spec.every, w.preview(ctx)
 	}
 	if err := p.checkNotRenamed(); err != nil {
-		return w.Every(), err
+		return w.spec.every, err
 	}
-	return w.Every(), w.Scan(ctx)
+	return w.spec.every, w.Scan(ctx)
 }
 
 // checkNotRenamed lets the files wait if the table's protection has left with it for another name. The next file would

@@ -18,13 +18,6 @@ import (
 	"github.com/assaydb/assay/storage/storedjson"
 )
 
-// progress holds the records of one inbox's objects. It is safe for concurrent use.
-type progress interface {
-	get(key string) (Object, bool)
-	all() []Object // in any order; the caller owns the slice
-	save(ctx context.Context, objects ...Object) error
-}
-
 // recordsPerCommand keeps a command near 300 KB.
 const recordsPerCommand = 1000
 
@@ -80,8 +73,9 @@ func decodeObject(record string) (Object, bool) {
 	}, record != ""
 }
 
-// catalogProgress is the progress of an inbox in the catalog. It saves only while the entry is current.
-type catalogProgress struct {
+// progress holds the records of one inbox's objects in the catalog. It saves only while the entry is current, and is
+// safe for concurrent use.
+type progress struct {
 	inbox  entry
 	store  *access.Store
 	errors errorTexts
@@ -95,17 +89,15 @@ type decodedObject struct {
 	record string
 }
 
-func (b *Inboxes) progressInCatalog(e entry) *catalogProgress {
-	return &catalogProgress{
-		inbox: e, store: b.cfg.Access, errors: b.errorTextsOf(e.ID), decoded: map[string]decodedObject{},
-	}
+func (b *Inboxes) progressOf(e entry) *progress {
+	return &progress{inbox: e, store: b.cfg.Access, errors: b.errorTextsOf(e.ID), decoded: map[string]decodedObject{}}
 }
 
-func (p *catalogProgress) records() catalog.Records {
+func (p *progress) records() catalog.Records {
 	return p.store.Catalog().Snapshot().Records(catalog.InboxObjectKind)
 }
 
-func (p *catalogProgress) decode(name, record string) (Object, bool) {
+func (p *progress) decode(name, record string) (Object, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if d, ok := p.decoded[name]; ok && d.record == record {
@@ -120,13 +112,14 @@ func (p *catalogProgress) decode(name, record string) (Object, bool) {
 	return o, ok
 }
 
-func (p *catalogProgress) get(key string) (Object, bool) {
+func (p *progress) get(key string) (Object, bool) {
 	name := objectName(p.inbox.ID, key)
 	record, _ := p.records().Get(name)
 	return p.decode(name, record)
 }
 
-func (p *catalogProgress) all() (objects []Object) {
+// all returns the objects in any order. The caller owns the slice.
+func (p *progress) all() (objects []Object) {
 	for name, record := range p.records().Prefix(p.inbox.ID + "/") {
 		if o, ok := p.decode(name, record); ok {
 			objects = append(objects, o)
@@ -135,7 +128,7 @@ func (p *catalogProgress) all() (objects []Object) {
 	return objects
 }
 
-func (p *catalogProgress) save(ctx context.Context, objects ...Object) error {
+func (p *progress) save(ctx context.Context, objects ...Object) error {
 	var put []catalog.Record
 	for _, o := range objects {
 		record, err := encodeObject(o)

@@ -141,7 +141,8 @@ func (b *Inboxes) Objects(name, state string) ([]Object, error) {
 	}
 
 	pattern, _ := naming.Parse(p.Body.Pattern) // nil only if the inbox is damaged
-	objects := inState(p.objects(listed), state)
+	objects := slices.DeleteFunc(p.objects(listed), func(o Object) bool { return state != "" && o.State != state })
+	slices.SortFunc(objects, byKey)
 	for i, o := range objects {
 		if pattern != nil {
 			slot, _ := pattern.Match(matchKey(o.Key))

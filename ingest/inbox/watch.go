@@ -1,11 +1,11 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"maps"
 	"os"
 	"path"
@@ -16,7 +16,6 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/lake"
-	"github.com/assaydb/assay/ingest/queue"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/object"
@@ -30,28 +29,17 @@ type Loader interface {
 	FindCommitted(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
 }
 
-// Config configures a Watch.
-type Config struct {
-	Dir    string // for this inbox's records
-	Spec   Spec
-	Roots  []string
-	Loader Loader
-	Queue  *queue.Queue
-	Logger *slog.Logger
-	Now    func() time.Time // defaults to time.Now
-
-	progress progress                                                 // replaces Dir
-	admit    func(source, period string, content schema.Digest) error // optional; see ingest.Request.Admit
-}
-
-// Watch is one inbox.
+// Watch scans the open location of one inbox.
 type Watch struct {
-	cfg  Config
+	cfg  Settings
+	now  func() time.Time
 	spec *parsedSpec
 	location
 	tables lake.Detector // of the current scan
 
-	progress progress
+	admit func(source, period string, content schema.Digest) error // optional; see ingest.Request.Admit
+
+	progress *progress
 	seen     map[string]observation // versions not yet stable
 	loaded   map[slot][]string      // the keys of the loaded objects; nil until the current scan needs them
 
@@ -72,33 +60,23 @@ type observation struct {
 	since time.Time
 }
 
-// Open opens an inbox's location and loads its records.
-func Open(ctx context.Context, cfg Config) (*Watch, error) {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Now == nil {
-		cfg.Now = time.Now
+// open opens the poller's location.
+func (p *poller) open(ctx context.Context) (*Watch, error) {
+	w := &Watch{cfg: p.inboxes.cfg, now: time.Now, progress: p.progress, seen: map[string]observation{}}
+	w.cfg.Logger = w.cfg.Logger.With("inbox", p.Name)
+	if p.state.Guarded {
+		w.admit = p.refuseWithdrawn
 	}
 
-	spec, err := cfg.Spec.parse(cfg.Roots)
-	if err != nil {
+	var err error
+	if w.spec, err = p.Body.parse(w.cfg.Roots); err != nil {
 		return nil, err
 	}
-
-	at, err := spec.open(ctx)
-	if err != nil {
+	if w.location, err = w.spec.open(ctx); err != nil {
 		return nil, fmt.Errorf("open the inbox's location: %w", err)
 	}
-	w := &Watch{cfg: cfg, spec: spec, location: at, progress: cfg.progress, seen: map[string]observation{}}
-	if w.progress == nil {
-		w.progress, err = openFileProgress(cfg.Dir, cfg.Logger)
-	}
-	return w, err
+	return w, nil
 }
-
-// Every returns the scan interval.
-func (w *Watch) Every() time.Duration { return w.spec.every }
 
 // Scan lists the location once and loads the objects that are new, changed or due for a retry.
 func (w *Watch) Scan(ctx context.Context) error {
@@ -227,7 +205,7 @@ func (w *Watch) markDeadIfDamaged(ctx context.Context, i object.Info) error {
 
 // due reports whether an object should be loaded now.
 func (w *Watch) due(i object.Info) (Object, bool) {
-	now := w.cfg.Now()
+	now := w.now()
 	if o, ok := w.progress.get(i.Key); ok && o.matches(i) {
 		return o, o.State == Retry && !now.Before(o.Next)
 	}
@@ -266,7 +244,7 @@ func (w *Watch) load(ctx context.Context, o Object) error {
 		return err
 	}
 
-	o.fail(err, w.cfg.Now())
+	o.fail(err, w.now())
 	w.cfg.Logger.Warn("cannot load inbox object", "code", o.Code, "tries", o.Tries, "state", o.State)
 	return w.progress.save(ctx, o)
 }
@@ -296,16 +274,10 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 
 	named, _ := w.spec.pattern.Match(matchKey(o.Key))
 	req.Table, req.FileName = w.spec.Table, path.Base(matchKey(o.Key))
-	if named.Source != "" {
-		req.Source = named.Source
-	}
-	if named.Period != "" {
-		req.Period = named.Period
-	}
-
+	req.Source, req.Period = cmp.Or(named.Source, req.Source), cmp.Or(named.Period, req.Period)
 	req.FromInbox, req.HasRival = true, w.hasRival(o.Key)
 	if !o.wanted {
-		req.Admit = w.cfg.admit
+		req.Admit = w.admit
 	}
 	if req.Body, err = w.verified(ctx, o, body); err != nil {
 		return nil, err
@@ -354,6 +326,3 @@ func (u *verifyingReader) Read(p []byte) (int, error) {
 	u.err = err
 	return n, err
 }
-
-// Objects lists the recorded objects in a state, or all if state is empty, ordered by key.
-func (w *Watch) Objects(state string) []Object { return inState(w.progress.all(), state) }

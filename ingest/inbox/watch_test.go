@@ -5,10 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
-	"github.com/assaydb/assay/ingest/queue"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -26,13 +26,8 @@ func TestBugInALoad(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	w, err := inbox.Open(t.Context(), inbox.Config{
-		Dir: t.TempDir(), Roots: []string{dir}, Loader: buggy{}, Queue: queue.New(queue.Config{Slots: 1}),
-		Spec: inbox.Spec{Location: "file://" + dir, Pattern: "{source}.csv", Table: "t", Settle: "0s"},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	spec := inbox.Spec{Location: "file://" + dir, Pattern: "{source}.csv", Table: "t", Settle: "0s"}
+	w := inbox.OpenWatch(t, dir, spec, buggy{}, time.Now)
 
 	for range 2 { // it is seen first, then loaded
 		if err := w.Scan(t.Context()); err != nil {
@@ -40,7 +35,7 @@ func TestBugInALoad(t *testing.T) {
 		}
 	}
 
-	if all := w.Objects(""); len(all) != 1 || all[0].State != inbox.Retry || all[0].Code != "internal" {
+	if all := w.Objects(); len(all) != 1 || all[0].State != inbox.Retry || all[0].Code != "internal" {
 		t.Errorf("%+v", all)
 	}
 }

@@ -21,7 +21,7 @@ func (reg *Registry) Watch(id schema.ID, after uint64) (*Watcher, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	if _, shared := reg.cfg.Cluster.Get(id); !shared && reg.jobs[id] == nil {
-		return nil, errs.New(errs.NotFound, "unknown-job", "there is no job %s", id)
+		return nil, ErrUnknown(id)
 	}
 	if reg.watching >= MaxWatchers {
 		return nil, errs.New(errs.Busy, "too-many-watchers", "too many job watchers: the limit is %d", reg.watching)

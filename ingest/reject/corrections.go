@@ -2,7 +2,6 @@ package reject
 
 import (
 	"bytes"
-	"encoding/json"
 	"slices"
 	"strings"
 
@@ -111,15 +110,13 @@ func (c *Corrections) checkErrorColumn() error {
 // rejectParser gives rejects fingerprints whose cells line up with the fields of the corrections.
 type rejectParser struct {
 	*Corrections
-	origin  *Origin
-	scanner *csvscan.Scanner // nil unless the origin is CSV
-	chunk   csvscan.Chunk
-	fields  []int          // per field of a CSV origin: that of the corrections, or -1
-	byName  map[string]int // the fields of the corrections
+	*Editor
+	fields []int          // per field of a CSV origin: that of the corrections, or -1
+	byName map[string]int // the fields of the corrections
 }
 
 func (c *Corrections) newRejectParser(origin *Origin) *rejectParser {
-	p := &rejectParser{Corrections: c, origin: origin, byName: map[string]int{}}
+	p := &rejectParser{Corrections: c, Editor: NewEditor(origin, nil), byName: map[string]int{}}
 	for field, name := range c.file.Names {
 		p.byName[strings.ToLower(name)] = field
 	}
@@ -127,15 +124,7 @@ func (c *Corrections) newRejectParser(origin *Origin) *rejectParser {
 		return p
 	}
 
-	p.scanner = csvscan.New(nil, origin.Dialect.CSV(), MaxRawBytes)
-	var header []string
-	if rowNames := origin.Dialect.RowNames; rowNames != nil && *rowNames {
-		header = append(header, "")
-	}
-	for _, cell := range p.split(origin.header()) {
-		header = append(header, string(cell))
-	}
-	p.fields = p.fieldsOf(header)
+	p.fields = p.fieldsOf(p.header)
 	if slices.ContainsFunc(p.fields, func(field int) bool { return field >= 0 }) {
 		return p
 	}
@@ -161,31 +150,15 @@ func (p *rejectParser) fieldsOf(header []string) (fields []int) {
 	return fields
 }
 
-// split returns the cells of a CSV record, which are valid until the next call.
-func (p *rejectParser) split(text string) [][]byte {
-	p.scanner.Reset(strings.NewReader(text), 0, 1)
-	if p.scanner.Next(&p.chunk) != nil || len(p.chunk.Records) != 1 {
-		return nil
-	}
-	return cellsOf(&p.chunk, &p.chunk.Records[0], p.origin.Dialect)
-}
-
 // members returns the values of a JSON object, and their fields.
-func (p *rejectParser) members(text string) (cells [][]byte, fields []int) {
-	var object map[string]json.RawMessage
-	if json.Unmarshal([]byte(text), &object) != nil {
-		return nil, nil
-	}
-
+func (p *rejectParser) members(text string) (values []string, fields []int) {
+	row := Row{Text: text}
+	splitMembers(&row)
 	var keys []string
-	for key, value := range object {
-		var unquoted string // stays empty for null
-		if json.Unmarshal(value, &unquoted) == nil {
-			value = []byte(unquoted)
-		}
-		keys, cells = append(keys, key), append(cells, value)
+	for _, c := range row.Cells {
+		keys, values = append(keys, c.Name), append(values, c.Value)
 	}
-	return cells, p.fieldsOf(keys)
+	return values, p.fieldsOf(keys)
 }
 
 // appendLines appends a reject. If a broken quote joined several lines, each of them can be corrected.
@@ -211,7 +184,7 @@ func (p *rejectParser) fingerprint(text, atFault string) fingerprint {
 		return f
 	}
 
-	var cells [][]byte
+	var cells []string
 	fields := p.fields
 	if p.scanner != nil {
 		cells = p.split(text)
@@ -224,7 +197,7 @@ func (p *rejectParser) fingerprint(text, atFault string) fingerprint {
 
 	f.cells = make([]cellHash, len(p.hashers))
 	for i := range min(len(cells), len(fields)) {
-		p.setCell(&f, fields[i], cells[i])
+		p.setCell(&f, fields[i], []byte(cells[i]))
 	}
 	for field, h := range p.hashers {
 		if h != nil && strings.EqualFold(h.column, atFault) {

@@ -1,13 +1,13 @@
 package reject
 
 import (
-	"bufio"
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/assaydb/assay/ingest/tempfile"
 )
 
 // FileName is the side file that stores a delivery's rejects: a version line, then one JSON Record per line, compressed
@@ -22,15 +22,15 @@ type Log struct {
 	Summary
 	Dir string // for the temporary file
 
-	file *os.File
-	buf  *bufio.Writer
+	file *tempfile.File
 	z    *zstd.Encoder
 }
 
 // Add appends a reject.
-func (l *Log) Add(r Record) error {
+func (l *Log) Add(r Record) (err error) {
 	if l.file == nil {
-		if err := l.open(); err != nil {
+		l.file = tempfile.New(l.Dir)
+		if l.z, err = newFileWriter(l.file); err != nil {
 			return fmt.Errorf("store rejects: %w", err)
 		}
 	}
@@ -49,48 +49,27 @@ func (l *Log) Add(r Record) error {
 	return nil
 }
 
-func (l *Log) open() (err error) {
-	if l.file, err = os.CreateTemp(l.Dir, "rejects-*.zst"); err != nil {
-		return err
-	}
-	l.buf = bufio.NewWriter(l.file)
-	l.z, err = newFileWriter(l.buf)
-	return err
-}
-
 // CopyTo finishes the log and writes the rejects file to w.
 func (l *Log) CopyTo(w io.Writer) error {
 	if err := l.z.Close(); err != nil {
 		return err
 	}
-	if err := l.buf.Flush(); err != nil {
-		return err
-	}
-	if _, err := l.file.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	_, err := io.Copy(w, l.file)
+	_, err := io.Copy(w, l.file.Reader())
 	return err
 }
 
 // Close removes the temporary file.
-func (l *Log) Close() {
-	if l.file != nil {
-		l.file.Close()
-		os.Remove(l.file.Name())
-		l.file = nil
-	}
-}
+func (l *Log) Close() { l.file.Close() }
 
 // MaxFirst is the number of rejects quoted in a receipt or an error.
 const MaxFirst = 10
 
-// Summary holds the totals of a Log. It is sent between nodes.
+// Summary holds the totals of a Log.
 type Summary struct {
-	Count int64    `json:"count"`
-	Bytes int64    `json:"bytes"`
-	Lines int64    `json:"lines"` // exceeds Count if broken quotes joined lines
-	First []Record `json:"first,omitempty"`
+	Count int64
+	Bytes int64
+	Lines int64 // exceeds Count if broken quotes joined lines
+	First []Record
 	Problems
 }
 

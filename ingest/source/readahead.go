@@ -16,11 +16,9 @@ type ReadAhead struct {
 	full   chan aheadBlock
 	free   chan []byte
 	stop   context.CancelFunc
-	done   chan struct{}
 	unread []byte
 	buf    []byte
 	err    error
-	closed bool
 }
 
 type aheadBlock struct {
@@ -45,7 +43,6 @@ func NewReadAhead(ctx context.Context, r io.Reader, spool io.Writer) *ReadAhead 
 		full:  make(chan aheadBlock, aheadBlocks),
 		free:  make(chan []byte, aheadBlocks),
 		stop:  stop,
-		done:  make(chan struct{}),
 	}
 	for range aheadBlocks {
 		a.free <- nil
@@ -55,7 +52,6 @@ func NewReadAhead(ctx context.Context, r io.Reader, spool io.Writer) *ReadAhead 
 }
 
 func (a *ReadAhead) run(ctx context.Context, r io.Reader) {
-	defer close(a.done)
 	defer close(a.full)
 	for size := aheadFirstBytes; ; size = aheadBlockBytes {
 		var buf []byte
@@ -136,12 +132,7 @@ func (a *ReadAhead) recycle() {
 
 // Close stops the goroutine and waits for it.
 func (a *ReadAhead) Close() {
-	if a.closed {
-		return
-	}
-	a.closed = true
 	a.stop()
-	for range a.full {
+	for range a.full { // it is closed when the goroutine ends
 	}
-	<-a.done
 }

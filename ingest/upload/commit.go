@@ -2,8 +2,10 @@ package upload
 
 import (
 	"context"
+	"io"
 	"maps"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest"
@@ -73,10 +75,8 @@ func (s *Store) Commit(ctx context.Context, id schema.ID, table string, params m
 		}
 	}
 
-	next := u.record
-	next.Commit = &commit{Job: schema.NewID(), Table: table, Params: params, At: time.Now().UTC()}
-	next.Commit.By = permit.OwnerOf(ctx)
-	if err := s.replaceRecord(u, next); err != nil {
+	next := commit{Job: schema.NewID(), Table: table, Params: params, At: time.Now().UTC(), By: permit.OwnerOf(ctx)}
+	if err := s.replaceCommit(u, next); err != nil {
 		return job.Job{}, err
 	}
 
@@ -124,10 +124,11 @@ func retryable(j job.Job) bool {
 	return j.Failure.Code == catalog.CodeOverQuota
 }
 
-// replaceRecord makes a new record durable, then visible.
-func (s *Store) replaceRecord(u *upload, next record) error {
-	changed := &upload{store: s, record: next}
-	if err := changed.write(); err != nil {
+// replaceCommit makes an upload's new commit durable, then visible.
+func (s *Store) replaceCommit(u *upload, c commit) error {
+	next := u.record
+	next.Commit = &c
+	if err := s.writeRecord(&next); err != nil {
 		return diskError("record the upload", err)
 	}
 	s.mu.Lock()
@@ -206,11 +207,9 @@ func (s *Store) recoverReceipt(ctx context.Context, u *upload) (*ingest.Receipt,
 
 // markLoaded records the delivery, then releases the upload's bytes.
 func (s *Store) markLoaded(u *upload, delivery schema.ID, parts ...schema.ID) error {
-	next := u.record
 	c := *u.Commit
 	c.Delivery, c.Parts = delivery, parts
-	next.Commit = &c
-	if err := s.replaceRecord(u, next); err != nil {
+	if err := s.replaceCommit(u, c); err != nil {
 		return err
 	}
 
@@ -228,13 +227,18 @@ func (s *Store) load(ctx context.Context, u *upload, r *job.Reporter) (any, erro
 		return nil, diskError("read the upload", err)
 	}
 	defer f.Close()
+	if info, err := f.Stat(); err != nil {
+		return nil, diskError("read the upload", err)
+	} else if missing := u.Length - info.Size(); missing > 0 {
+		return nil, errs.New(errs.Corrupt, "upload-cut", "%d bytes of the upload are missing on disk", missing)
+	}
 
 	req, split, err := parseParams(u.Commit.Params)
 	if err != nil {
 		return nil, err
 	}
 
-	req.Table, req.Body = u.Commit.Table, &exactReader{f, u.Length}
+	req.Table, req.Body = u.Commit.Table, io.NewSectionReader(f, 0, u.Length)
 	if req.FileName == "" {
 		req.FileName, _ = u.hints()
 	}
@@ -249,14 +253,12 @@ func (s *Store) load(ctx context.Context, u *upload, r *job.Reporter) (any, erro
 		})
 	}
 	if split != nil {
-		return s.loadSplit(ctx, u, f, req, split)
+		return s.loadSplit(ctx, u, req, split)
 	}
 	req.Intent = func(delivery schema.ID) error {
-		next := u.record
 		c := *u.Commit
-		c.Tried = append(append([]schema.ID{}, c.Tried...), delivery)
-		next.Commit = &c
-		err := s.replaceRecord(u, next)
+		c.Tried = append(slices.Clip(c.Tried), delivery)
+		err := s.replaceCommit(u, c)
 		failpoint.Hit("upload/intent-noted")
 		return err
 	}

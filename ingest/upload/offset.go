@@ -1,13 +1,15 @@
 package upload
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
 	"fmt"
-	"io"
 	"os"
 
-	"github.com/assaydb/assay/storage/failpoint"
-	"github.com/assaydb/assay/storage/wire"
 	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/storage/failpoint"
 )
 
 // The offset file has two 24-byte slots: a version byte, 7 zero bytes, the little-endian offset, and the XXH3-64 of
@@ -18,32 +20,11 @@ const (
 	slotBytes     = 24
 )
 
-// offsetSlot is the content of one slot.
-type offsetSlot struct {
-	offset   int64
-	checksum uint64
-}
-
-func (s *offsetSlot) wire(w *wire.Codec) {
-	var padding [7]byte
-	w.Version(offsetVersion)
-	w.Raw(padding[:])
-	wire.Fixed64(w, &s.offset)
-	wire.Fixed64(w, &s.checksum)
-}
-
-func (s *offsetSlot) appendTo(b []byte) []byte {
-	w := wire.NewWriter(b)
-	s.wire(w)
-	return w.Output()
-}
-
-func slotChecksum(encoded []byte, slot uint64) uint64 { return xxh3.HashSeed(encoded[:16], slot) }
-
 func appendSlot(b []byte, slot uint64, offset int64) []byte {
-	s := offsetSlot{offset: offset}
-	s.checksum = slotChecksum(s.appendTo(nil), slot)
-	return s.appendTo(b)
+	start := len(b)
+	b = binary.LittleEndian.AppendUint64(b, offsetVersion)
+	b = binary.LittleEndian.AppendUint64(b, uint64(offset))
+	return binary.LittleEndian.AppendUint64(b, xxh3.HashSeed(b[start:], slot))
 }
 
 // readOffset returns the largest valid offset and the slot to write next.
@@ -54,12 +35,9 @@ func readOffset(raw []byte) (offset int64, next uint64, err error) {
 			break
 		}
 
-		var s offsetSlot
-		b := raw[slot*slotBytes : (slot+1)*slotBytes]
-		w := wire.NewReader(b)
-		s.wire(w)
-		if w.End() == nil && s.checksum == slotChecksum(b, slot) && s.offset > offset {
-			offset, next = s.offset, 1-slot
+		b := raw[slot*slotBytes:][:slotBytes]
+		if at := int64(binary.LittleEndian.Uint64(b[8:])); at > offset && bytes.Equal(b, appendSlot(nil, slot, at)) {
+			offset, next = at, 1-slot
 		}
 	}
 
@@ -93,19 +71,10 @@ func (u *upload) writeOffset(offset int64) error {
 
 // loadOffset restores the offset at startup.
 func (u *upload) loadOffset() error {
-	f, err := os.Open(u.store.path(u.ID, offsetSuffix))
-	if err != nil {
-		return fmt.Errorf("read the offset: %w", err)
-	}
-	defer f.Close()
-
-	st, err := f.Stat()
-	if err != nil {
-		return fmt.Errorf("read the offset: %w", err)
-	}
-
-	raw, err := io.ReadAll(io.LimitReader(f, 2*slotBytes))
-	if err != nil {
+	path := u.store.path(u.ID, offsetSuffix)
+	st, statErr := os.Stat(path)
+	raw, err := os.ReadFile(path)
+	if err := cmp.Or(err, statErr); err != nil {
 		return fmt.Errorf("read the offset: %w", err)
 	}
 

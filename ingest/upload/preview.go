@@ -45,21 +45,3 @@ func (s *Store) Examine(ctx context.Context, id schema.ID, limit int64, opts ing
 	defer f.Close()
 	return ingest.Preview(ctx, io.LimitReader(f, offset), offset == length, limit, opts)
 }
-
-// exactReader reads a known number of bytes and fails if there are fewer.
-type exactReader struct {
-	r    io.Reader
-	left int64
-}
-
-func (w *exactReader) Read(p []byte) (int, error) {
-	if w.left == 0 {
-		return 0, io.EOF
-	}
-	n, err := w.r.Read(p[:min(int64(len(p)), w.left)])
-	w.left -= int64(n)
-	if err == io.EOF && w.left > 0 {
-		return n, errs.New(errs.Corrupt, "upload-cut", "%d bytes of the upload are missing on disk", w.left)
-	}
-	return n, err
-}

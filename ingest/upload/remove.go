@@ -48,15 +48,8 @@ func (s *Store) drop(u *upload) error {
 
 // Run removes expired uploads until ctx is canceled.
 func (s *Store) Run(ctx context.Context) {
-	tick := time.NewTicker(sweepEvery)
-	defer tick.Stop()
-	for {
+	for ; ctx.Err() == nil; loop.Sleep(ctx, sweepEvery) {
 		s.Sweep(time.Now())
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
 	}
 }
 

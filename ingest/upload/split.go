@@ -2,8 +2,6 @@ package upload
 
 import (
 	"context"
-	"io"
-	"os"
 	"strconv"
 	"strings"
 
@@ -11,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/receipt"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -36,15 +33,8 @@ func (c *commit) mayProgress(j job.Job) bool {
 // loadSplit keeps the upload's bytes until every part is in. It records no intents: after a crash it runs again, and
 // finds the parts that went in to be duplicates.
 func (s *Store) loadSplit(
-	ctx context.Context, u *upload, data *os.File, req *ingest.Request, opts *ingest.SplitOptions,
+	ctx context.Context, u *upload, req *ingest.Request, opts *ingest.SplitOptions,
 ) (*ingest.Split, error) {
-	if info, err := data.Stat(); err != nil {
-		return nil, diskError("read the upload", err)
-	} else if missing := u.Length - info.Size(); missing > 0 {
-		return nil, errs.New(errs.Corrupt, "upload-cut", "%d bytes of the upload are missing on disk", missing)
-	}
-
-	req.Body = io.NewSectionReader(data, 0, u.Length)
 	opts.After = s.rehearsedBefore(u)
 	split, err := s.cfg.Loader.LoadSplit(ctx, req, opts)
 	if split == nil {

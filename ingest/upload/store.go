@@ -204,12 +204,12 @@ func (s *Store) removeOrphans() error {
 	return nil
 }
 
-func (u *upload) write() error {
-	body, err := json.Marshal(&u.record)
+func (s *Store) writeRecord(r *record) error {
+	body, err := json.Marshal(r)
 	if err != nil {
-		return fmt.Errorf("record upload %s: %w", u.ID, err)
+		return fmt.Errorf("record upload %s: %w", r.ID, err)
 	}
-	return durable.Write(u.store.path(u.ID, recordSuffix), recordKind, recordVersion, append(body, '\n'))
+	return durable.Write(s.path(r.ID, recordSuffix), recordKind, recordVersion, append(body, '\n'))
 }
 
 // Create begins an upload of a known length. table is where the owner means to load it, or empty if that is unknown.
@@ -241,7 +241,7 @@ func (s *Store) Create(owner permit.Owner, table string, length int64, metadata 
 		err = u.writeOffset(0)
 	}
 	if err == nil {
-		err = u.write()
+		err = s.writeRecord(&u.record)
 	}
 	if err != nil {
 		return Upload{}, diskError("create the upload", errors.Join(err, u.removeFiles()))
@@ -308,13 +308,11 @@ func (u *upload) view() Upload {
 		Owner:    u.Owner,
 	}
 	v.Filename, v.Fingerprint = u.hints()
-	if c := u.Commit; c != nil {
-		job := c.Job
-		v.Job = &job
-		if !c.Delivery.IsZero() {
-			delivery := c.Delivery
-			v.Delivery = &delivery
-		}
+	if u.Commit != nil {
+		v.Job = new(u.Commit.Job)
+	}
+	if u.Commit.loaded() {
+		v.Delivery = new(u.Commit.Delivery)
 	}
 	return v
 }

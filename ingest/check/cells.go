@@ -67,6 +67,14 @@ func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
 	return c
 }
 
+func (c *cellChecks) headingAsSent(field int) string {
+	sent, at := c.file.AsSent(), c.file.FieldsAsSent([]int{field})[0]
+	if at < 0 || at >= len(sent.Headings) {
+		return c.file.Names[field]
+	}
+	return strings.TrimSpace(sent.Headings[at])
+}
+
 func namesValue(heading string) bool { return meaning.Names(heading, meaning.Value) }
 
 func (s *statusField) withdrawsIn(t *schema.Table) bool {
@@ -126,7 +134,7 @@ func (f *File) warnOfCells(r *receipt.Receipt) {
 	}
 	for _, s := range c.statuses {
 		f.warnOfDone(r, s)
-		name := c.file.Names[s.field]
+		name := c.headingAsSent(s.field) // Y cancels under "Cancelled", even if that fills the column "status"
 		cancelling := meaning.Cancelling(name, slices.Sorted(maps.Keys(s.values)))
 		for _, value := range cancelling[:min(len(cancelling), maxSubjects)] {
 			isListed := func(listed string) bool { return strings.EqualFold(strings.TrimSpace(listed), value) }

@@ -120,6 +120,9 @@ func (l *Loader) loadAllKept(ctx context.Context, asked *Receipt, table uint32, 
 			continue
 		case isAsked:
 			out = r
+		case r.HeldFor != "":
+			notes = append(notes, fmt.Sprintf("delivery %s had the same headings, and is now held for approval as "+
+				"delivery %s", d.ID, r.DeliveryID))
 		default:
 			notes = append(notes, fmt.Sprintf("delivery %s had the same headings, and became delivery %s", d.ID,
 				r.DeliveryID))

@@ -99,6 +99,18 @@ func checkMode(h *catalog.Held, given string) error {
 	return nil
 }
 
+// checkNotResent refuses a held file that its source has since sent for another period, where its rows count.
+func checkNotResent(snap *catalog.Snapshot, held *catalog.Delivery) error {
+	for _, d := range snap.WithBytes(held.Table, held.SHA256) {
+		isResent := d.Source == held.Source && d.Period != held.Period && d.LoadedAt > held.LoadedAt
+		if isResent && d.Removed == 0 && d.Accepted > 0 && held.Export == "" {
+			return errs.New(errs.Conflict, "other-period", "the same file has since loaded for period %s", d.Period).
+				WithHint("decline this one; if that period is wrong, revert that delivery first")
+		}
+	}
+	return nil
+}
+
 func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
 	snap := l.cfg.Catalog.Snapshot()
 	h, ok := snap.Held(delivery)
@@ -112,6 +124,9 @@ func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
 		if err := checkNothingLoaded(l.writer.Snapshot(), d.Table, d.Source, d.Period); err != nil {
 			return errs.As(err).WithHint("decline the declaration")
 		}
+	}
+	if err := checkNotResent(snap, &h.Delivery); err != nil {
+		return err
 	}
 	if err := l.checkStillOpen(ctx, snap, &h.Delivery); err != nil {
 		return err

@@ -168,11 +168,17 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 	}
 
 	live := c.otherFiles(slices.Clone(old))
-	loss, isAboutHeld := c.describeLoss(live, c.otherFiles(c.heldInPeriod(snap)), r)
+	held := slices.DeleteFunc(c.otherFiles(c.heldInPeriod(snap)), func(d *catalog.Delivery) bool {
+		return c.mendsIdentifiers(ctx, d, r)
+	})
+	loss, isAboutHeld := c.describeLoss(live, held, r)
 	switch {
 	case loss == "" && !c.isJudgedByResults():
 		c.warnOfLostRows(old, live, r)
 	case loss == "":
+		if lacking, of, _ := c.overlap.Lacking(live...); lacking > 0 {
+			r.Notes = append(r.Notes, describeLacking(lacking, of)+", which no longer count")
+		}
 	case req.Mode == ModeReplace:
 		r.NeedsMode = r.Rehearsal
 		r.Notes = append(r.Notes, loss)
@@ -184,6 +190,23 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 		r.Find(finding.DroppedResults, "add or replace? %s; send it again with mode=append or mode=replace, or have a "+
 			"steward approve it with one of them", loss)
 	}
+}
+
+// mendsIdentifiers reports whether the file is the corrected version of a held one whose results cannot be recognized,
+// because their patients, tests or times are at fault. Only the number of rows can tell.
+func (c *conversion) mendsIdentifiers(ctx context.Context, held *catalog.Delivery, r *Receipt) bool {
+	if check.LosesMany(max(held.Accepted-r.Accepted, r.Accepted-held.Accepted), held.Accepted) {
+		return false
+	}
+	before, err := c.ld.writer.Receipts().Decode(ctx, held)
+	return err == nil && slices.ContainsFunc(before.Findings, func(f finding.Finding) bool {
+		return f.Kind == finding.ExchangedIdentifiers || f.Kind == finding.DamagedIdentifiers ||
+			f.Kind == finding.MissingIdentifiers || f.Kind == finding.MisreadDate
+	})
+}
+
+func describeLacking(lacking, of int64) string {
+	return fmt.Sprintf("this file lacks %d of the period's %s", lacking, plural.Count(of, "result"))
 }
 
 // describeLoss says why the file is no corrected version of its period's live and held files, or returns "".
@@ -204,7 +227,7 @@ func (c *conversion) describeLoss(live, held []*catalog.Delivery, r *Receipt) (l
 		return occupied, false
 	}
 	if check.LosesMany(lacking, of) {
-		return fmt.Sprintf("this file lacks %d of the period's %s", lacking, plural.Count(of, "result")), false
+		return describeLacking(lacking, of), false
 	}
 	for _, d := range held {
 		if lacking, of, isKnown := c.overlap.Lacking(d); !isKnown || check.LosesMany(lacking, of) {
@@ -218,7 +241,7 @@ func (c *conversion) describeLoss(live, held []*catalog.Delivery, r *Receipt) (l
 // as "latest", may hold other rows each time.
 func (c *conversion) describeLostHalf(live []*catalog.Delivery, r *Receipt) string {
 	const minLostRows = 20
-	if _, isDated := calendar.Parse(r.Period); !isDated || !c.replacesResults() {
+	if _, isDated := calendar.Parse(r.Period); !isDated && r.Period != "" || !c.replacesResults() {
 		return ""
 	}
 	was := stored.AcceptedRows(live)

@@ -32,6 +32,7 @@ type headerState struct {
 	isSettled bool            // a remembered or a new reading has been looked for
 	recalled  bool            // the reading was remembered, not given
 	isNew     bool            // package blueprint has made the reading
+	empty     []string        // see blueprint.Fit.Empty
 }
 
 // unclearHeader is the error of a file that needs an answer. It is a refusal only where the file cannot be kept.
@@ -77,7 +78,8 @@ func (ld *load) hasNewHeader(snap *catalog.Snapshot, file *dialect.File) bool {
 // needsReading reports whether the names of a file's fields may still change.
 func (ld *load) needsReading(snap *catalog.Snapshot, file *dialect.File) bool {
 	file.Supplied = ld.req.Options.suppliedColumns()
-	return !ld.rememberedFor(snap, file).IsEmpty() || ld.hasNewHeader(snap, file)
+	remembered, _ := ld.rememberedFor(snap, file)
+	return !remembered.IsEmpty() || ld.hasNewHeader(snap, file)
 }
 
 // reading returns all that is decided about headings so far.
@@ -110,19 +112,32 @@ func (ld *load) settleHeader(ctx context.Context, snap *catalog.Snapshot, file *
 	}
 	ld.header.isSettled = true
 	table, _ := snap.Table(ld.req.Table)
-	reading := ld.rememberedFor(snap, file)
-	if ld.header.recalled = !reading.IsEmpty(); !ld.header.recalled {
+	reading, empty := ld.rememberedFor(snap, file)
+	if ld.header.recalled = !reading.IsEmpty() && ld.areStillEmpty(ctx, empty); !ld.header.recalled {
 		fit, err := ld.fitHeader(ctx, snap, file)
 		if fit == nil || err != nil {
 			return false, err
 		}
-		reading, ld.header.isNew = fit.Reading, true
+		reading, ld.header.empty, ld.header.isNew = fit.Reading, fit.Empty, true
 	}
 
 	ld.req.Options.Reading = reading
 	merged := ld.reading()
 	merged.Tests = merged.Within(file.Headings).Tests // those of another layout are not missing
 	return true, ld.applyReading(snap, table, merged)
+}
+
+// areStillEmpty reports whether the file is known to have no cell under some headings.
+func (ld *load) areStillEmpty(ctx context.Context, headings []string) bool {
+	if len(headings) == 0 {
+		return true
+	}
+	sample, err := ld.sampleAsSent(ctx)
+	if err != nil || len(sample.Columns) != len(sample.Headings) {
+		return false
+	}
+	empty := blueprint.EmptyHeadings(sample)
+	return !slices.ContainsFunc(headings, func(heading string) bool { return !slices.Contains(empty, heading) })
 }
 
 // fitHeader returns nil if the names and the table's policy suffice.
@@ -166,18 +181,20 @@ func (ld *load) fitHeader(ctx context.Context, snap *catalog.Snapshot, file *dia
 		}
 		return nil, &unclearHeader{fit.Question, file}
 	}
-	ld.notes = append(ld.notes, describeFit(fit))
+	ld.notes = append(ld.notes, describeFit(table, fit))
 	return fit, nil
 }
 
 // NewHeadingsNote begins the note that says how a new header was read.
 const NewHeadingsNote = "the headings are new"
 
-func describeFit(fit *blueprint.Fit) string {
+func describeFit(table *schema.Table, fit *blueprint.Fit) string {
 	var pairs []string
 	for _, h := range fit.Question.Headings {
 		if h.Test != "" {
 			pairs = append(pairs, h.Heading+" as a test")
+		} else if _, isSpecimen := table.ParseSpecimenTarget(h.Column); isSpecimen {
+			pairs = append(pairs, h.Heading+" as the specimen of the test")
 		} else if h.Column != "" && !strings.EqualFold(h.Heading, h.Column) {
 			pairs = append(pairs, h.Heading+" as "+h.Column)
 		}
@@ -199,6 +216,7 @@ const headerSampleBytes = 1 << 20
 func (ld *load) sampleAsSent(ctx context.Context) (s *Sniffed, err error) {
 	cfg := ld.input
 	cfg.Rename = nil
+	isPartial := false
 	if cfg.Format == source.Parquet {
 		s, err = sniffStoredParquet(ctx, ld.spool, cfg)
 	} else {
@@ -206,13 +224,13 @@ func (ld *load) sampleAsSent(ctx context.Context) (s *Sniffed, err error) {
 		if head, err = io.ReadAll(io.LimitReader(ld.spool.Reader(), headerSampleBytes)); err != nil {
 			return nil, fmt.Errorf("read spool: %w", err)
 		}
-		if len(head) == headerSampleBytes {
+		if isPartial = len(head) == headerSampleBytes; isPartial {
 			head = completeLines(head)
 		}
 		s, err = sniffText(ctx, bytes.NewReader(head), cfg)
 	}
 	if err == nil {
-		s.Rows = s.Sample
+		s.Rows, s.IsPartial = s.Sample, isPartial
 	}
 	return s, err
 }

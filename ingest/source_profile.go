@@ -97,10 +97,10 @@ func (ld *load) priors() map[string]infer.Prior {
 
 // rememberedFor returns the reading that is remembered for the file's header, unless the request explains some of its
 // fields itself.
-func (ld *load) rememberedFor(snap *catalog.Snapshot, file *dialect.File) profile.Reading {
+func (ld *load) rememberedFor(snap *catalog.Snapshot, file *dialect.File) (_ profile.Reading, empty []string) {
 	table, exists := snap.Table(ld.req.Table)
 	if !exists || !ld.req.Options.Within(file.Headings).IsEmpty() || ld.amended != nil || ld.req.answer != nil {
-		return profile.Reading{}
+		return profile.Reading{}, nil
 	}
 	return ld.memory.ConfirmedReading(table, file.Headings)
 }
@@ -129,7 +129,7 @@ func (ld *load) remember(ctx context.Context, r *Receipt) {
 		Header: ld.headings, Reading: reading, By: ld.sender.Principal().Name,
 		At: time.Now().UTC().Truncate(time.Second),
 	}
-	if obstacle := ld.records().Remember(ctx, table, req.Source, confirmed); obstacle != "" {
+	if obstacle := ld.records().Remember(ctx, table, req.Source, confirmed, ld.header.empty); obstacle != "" {
 		r.Notes = append(r.Notes, "the columns were not remembered, because "+obstacle)
 	}
 }

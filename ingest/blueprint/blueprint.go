@@ -232,7 +232,7 @@ func (b *Blueprint) documents() (docs []catalog.Document) {
 		switch {
 		case c.ReadAs == AsRange:
 			mapping.Columns[c.Heading] = new(dialect.RangeTarget(b.Measure.RefLow, b.Measure.RefHigh))
-		case c.ReadAs == "" && c.Name == "" && !c.Added:
+		case c.ReadAs == "" && c.Name == "" && !c.Added && (c.NoTest != meaning.Unfilled || c.Identifies != ""):
 			mapping.Columns[c.Heading] = nil
 		}
 		if c.Name == "" || c.Added {

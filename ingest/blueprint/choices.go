@@ -1,6 +1,7 @@
 package blueprint
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -66,6 +67,9 @@ func (c Choices) Propose(sample *infer.Sniffed) (*Blueprint, error) {
 	}
 	var needed []string
 	for role, heading := range c.Roles {
+		if added := b.Column(*b.heading(role)); heading == "" && added != nil && added.Added {
+			continue // no column of a wide file names the test, but the table has one
+		}
 		if *b.heading(role) = heading; role != "tests" {
 			needed = append(needed, heading)
 		}
@@ -138,7 +142,7 @@ func (b *Blueprint) Describe(c Column) string {
 	case c.Added:
 		roles = append(roles, "added")
 	case c.Name == "":
-		roles = append(roles, strings.TrimSuffix("left out: "+c.Identifies, ": "))
+		roles = append(roles, strings.TrimSuffix("left out: "+cmp.Or(c.Identifies, c.NoTest), ": "))
 	case c.PartOf != "":
 		roles = append(roles, "part of "+c.PartOf)
 	case w != nil && is(w.Column) && len(b.Key) > 0:

@@ -9,10 +9,12 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/meaning"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -32,6 +34,7 @@ type Fit struct {
 	Reading  profile.Reading
 	Question *receipt.Question
 	LeftOut  []string // the headings that nobody had decided about, and for which the table has no column
+	Empty    []string // the headings that are left out and have no cell, so that a later file must decide about them
 	Applies  bool     // otherwise it adds nothing to the matching of names, and the table's policy decides
 }
 
@@ -45,7 +48,8 @@ type field struct {
 	test    *profile.Test // instead
 	beside  bool          // likewise: it belongs to a test
 	isGuess bool
-	judged  int // its index in the blueprint, or -1 if the judge has not seen it
+	isEmpty bool // in the whole file
+	judged  int  // its index in the blueprint, or -1 if the judge has not seen it
 }
 
 // basis says what has decided a field.
@@ -71,6 +75,9 @@ type fitter struct {
 func (in *Fitting) Fit() (*Fit, error) {
 	f := &fitter{Fitting: in, roles: meaning.OfTable(in.Snapshot, in.Table)}
 	f.applyKnown()
+	if err := f.checkChoices(); err != nil {
+		return nil, err
+	}
 	f.pairNamesakes()
 	if err := f.judge(); err != nil {
 		return nil, err
@@ -80,11 +87,41 @@ func (in *Fitting) Fit() (*Fit, error) {
 	return f.conclude(), nil
 }
 
+// checkChoices refuses a mistyped heading, which would leave its role without a column.
+func (f *fitter) checkChoices() error {
+	chosen := strings.Join(slices.AppendSeq(slices.Clone(f.Choices.Omit), maps.Values(f.Choices.Roles)), "|")
+	var headings []string
+	for _, c := range f.fields {
+		headings = append(headings, c.spelled)
+	}
+	for name := range strings.SplitSeq(chosen, "|") {
+		isNamed := func(c *field) bool { return dialect.SameName(name, c.Heading) }
+		if name != "" && !slices.ContainsFunc(f.fields, isNamed) {
+			return errs.New(errs.Invalid, "bad-parameter", "the file has no heading %.60q", name).
+				WithHint("choose one of: %s", naming.Abridge(headings))
+		}
+	}
+	return nil
+}
+
+// EmptyHeadings returns those under which a file is known to have nothing but empty cells and placeholders.
+func EmptyHeadings(file *infer.Sniffed) (headings []string) {
+	isFilled := func(cell string) bool { return cell != "" && !meaning.IsPlaceholder(cell) }
+	for i, column := range meaning.Fields(file.Headings, file.Rows) {
+		isSeenWhole := int64(len(file.Rows)) >= file.Records || file.Columns[i].Nulls >= file.Records-file.Rejected
+		if !file.IsPartial && isSeenWhole && !slices.ContainsFunc(column.Cells, isFilled) {
+			headings = append(headings, strings.TrimSpace(column.Heading))
+		}
+	}
+	return headings
+}
+
 func (f *fitter) applyKnown() {
 	var names []string
 	for _, c := range f.Sample.Columns {
 		names = append(names, c.Name)
 	}
+	empty := EmptyHeadings(f.Sample)
 	tests, ofTests := map[string]*profile.Test{}, f.Known.Tests.TestHeadings()
 	for heading, test := range f.Known.Tests {
 		tests[dialect.HeadingKey(heading)] = &test
@@ -93,7 +130,7 @@ func (f *fitter) applyKnown() {
 
 	for i, column := range meaning.Fields(names, f.Sample.Rows) {
 		c := &field{Column: column, key: f.Keys[i], spelled: strings.TrimSpace(f.Sample.Headings[i]), judged: -1}
-		f.fields = append(f.fields, c)
+		c.isEmpty, f.fields = slices.Contains(empty, c.spelled), append(f.fields, c)
 		target, isKnown := f.Known.Columns.Lookup(c.key, c.spelled)
 		isNamed := func(heading string) bool { return dialect.SameName(heading, c.Heading) }
 		switch key := dialect.HeadingKey(c.spelled); {
@@ -316,14 +353,19 @@ func (f *fitter) pairParts() {
 	}
 
 	f.pairFlags()
+	f.pairSpecimen()
+}
 
-	test, c := f.roles.Heading(meaning.Test), f.fieldOf(f.plan.Specimen)
-	if test != "" && c != nil && c.basis != byPerson && c.test == nil {
-		column := f.roles.Heading(meaning.Specimen)
-		if !f.isUnfilled(column) {
-			column = ""
-		}
+// pairSpecimen makes a specimen that divides the tests a part of their names. Any other only fills the table's column.
+func (f *fitter) pairSpecimen() {
+	test, column := f.roles.Heading(meaning.Test), f.roles.Heading(meaning.Specimen)
+	if !f.isUnfilled(column) {
+		column = ""
+	}
+	if c := f.fieldOf(f.plan.Specimen); test != "" && c != nil && c.basis != byPerson && c.test == nil {
 		f.assign(c, f.plan.SpecimenTarget(test, cmp.Or(c.target, column)))
+	} else if c := f.fieldOf(f.plan.judged.PlainSpecimen()); column != "" && c != nil && c.basis == undecided {
+		c.basis, c.target = byJudge, column
 	}
 }
 
@@ -392,7 +434,9 @@ func (f *fitter) conclude() *Fit {
 			fit.Reading.Tests[c.spelled] = *c.test
 		case c.beside, c.basis == undecided, c.basis == byName && !isMerged:
 		case c.target == "":
-			fit.Reading.Columns[c.key] = nil
+			if fit.Reading.Columns[c.key] = nil; c.isEmpty {
+				fit.Empty = append(fit.Empty, c.spelled)
+			}
 		default:
 			fit.Reading.Columns[c.key] = &c.target
 		}

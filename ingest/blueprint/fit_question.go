@@ -79,7 +79,9 @@ func (f *fitter) addDoubts(q *receipt.Question, leftOut []*field) {
 			q.Doubts = append(q.Doubts, fmt.Sprintf(format, naming.Abridge(headings)))
 		}
 	}
-	isNew := func(c *field) bool { return c != nil && c.basis == byJudge || slices.Contains(leftOut, c) }
+	isNew := func(c *field) bool {
+		return c != nil && (c.basis == byJudge || slices.Contains(leftOut, c) && !c.isEmpty)
+	}
 
 	for _, asked := range f.plan.Questions {
 		concernsNew := slices.ContainsFunc(asked.Choices, func(h string) bool { return isNew(f.fieldOf(h)) })
@@ -105,7 +107,7 @@ func (f *fitter) addDoubts(q *receipt.Question, leftOut []*field) {
 	// A file that only adds a column to the usual ones may be meant to extend the table.
 	_, hasMeasure := measure.Of(f.Snapshot, f.Table)
 	for _, c := range leftOut {
-		isHarmless := c.judged >= 0 && (f.plan.judged.IsBlank(c.judged) || f.plan.Columns[c.judged].Identifies != "" ||
+		isHarmless := c.judged >= 0 && (c.isEmpty || f.plan.Columns[c.judged].Identifies != "" ||
 			isRenamed && hasMeasure && f.plan.judged.IsIncidental(c.judged))
 		if !isHarmless && !slices.Contains(f.displaced, c.spelled) {
 			unexplained = append(unexplained, c.spelled)

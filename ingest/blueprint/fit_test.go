@@ -2,6 +2,8 @@ package blueprint_test
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,8 +40,11 @@ const (
 func (p *platform) loads(file, query string) *ingest.Receipt {
 	p.t.Helper()
 	r, err := p.try(file, "source=B&"+query)
-	if err != nil || r.State != "" {
-		p.t.Fatalf("%s: %v; %+v", query, err, r)
+	if err != nil {
+		p.t.Fatalf("%s: %v", query, err)
+	}
+	if r.State != "" {
+		p.t.Fatalf("%s is held for %q, with the question %+v", query, r.HeldFor, r.Question)
 	}
 	return r
 }
@@ -216,4 +221,119 @@ func TestSwappedHeadingsAreNotRemembered(t *testing.T) {
 	p.loads(month(1, `;(135|3,5);(145|5,1);`, ";$2;$1;"), january+"&columns=ref_low:ref_high|ref_high:ref_low")
 	p.loads(month(2), february)
 	p.wantRows("results", `mmol/L,135\.0+,.*145\.0+`, 2*28)
+}
+
+func TestAnEmptyHeadingIsReadOnceItIsFilled(t *testing.T) {
+	t.Parallel()
+	const long, line = "Patient ID,Collected,Analyte,Result,Units,", "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L,"
+	for heading, c := range map[string]struct{ filled, stored string }{
+		"Text Result":   {",K,,mmol/L,positive", ",K,NULL,.*positive"},
+		"Specimen Type": {",K,64.$1,mmol/L,Urine", `,K \(Urine\),64`},
+	} {
+		p := setUp(t, month(1))
+		p.loads(further(1, long+heading, line), january)
+		if !p.loads(further(2, long+heading, line), february).Remembered {
+			t.Errorf("%s is read anew although it is still empty", heading)
+		}
+
+		some := regexp.MustCompile(`,K,4\.([234]),mmol/L,`)
+		p.loadAnswering(some.ReplaceAllString(further(3, long+heading, line), c.filled), march)
+		p.wantRows("results", c.stored, 10)
+	}
+}
+
+// loadAnswering sends a file of the source B, and accepts its question and its findings.
+func (p *platform) loadAnswering(file, query string) {
+	p.t.Helper()
+	r := ingesttest.Must(p.try(file, "source=B&"+query))
+	for r.State == receipt.StateHeld {
+		r = ingesttest.Must(p.Approve(p.t.Context(), r.DeliveryID, "steward", txn.Choices{}))
+	}
+}
+
+func TestAnEmptyColumnOfAWideFileWaitsForItsCells(t *testing.T) {
+	t.Parallel()
+	const header = "MRN,Collected,K (mmol/L),NA (mmol/L),Ferritin,Presenting complaint"
+	file := func(m int, rest string) string {
+		file := header + "\n"
+		for day := 1; day <= 28; day++ {
+			file += fmt.Sprintf("73%04d,2025-%02d-%02d,4.%d,%d,%s\n", 37*(day%14), m, day, day%9, 130+day%17, rest)
+		}
+		return file
+	}
+	for _, sample := range []string{month(1), file(1, ",")} {
+		p := setUp(t, sample)
+		p.loads(file(1, ","), january)
+		p.loads(file(2, "88.5,"), february)
+		p.wantRows("results", "Ferritin,88.5", 28)
+		kept := p.asks(file(3, "90.5,fell at home and lives alone"), march, "Presenting complaint")
+		p.answer(kept, ingest.Answer{})
+		p.wantRows("results", "lives alone", 0)
+	}
+}
+
+func TestAFurtherHospitalsCancellationsHold(t *testing.T) {
+	t.Parallel()
+	for heading, mark := range map[string]string{"Cancelled": "Y", "Storno": "X", "Deleted": "1"} {
+		file := further(1, "Patient ID,Collected,Analyte,Result,Units,"+heading, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L,")
+		file = strings.ReplaceAll(file, "4.2,mmol/L,", "4.2,mmol/L,"+mark)
+		r := ingesttest.Must(setUp(t, month(1)).try(file, "source=B&"+january))
+		if !strings.Contains(r.HeldFor, "seems to cancel") {
+			t.Errorf("%s: held for %q", heading, r.HeldFor)
+		}
+	}
+}
+
+func TestAMistypedHeadingIsNoAnswer(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1))
+	kept := p.asks(further(1, unclearHeader, unclearLine), january, "Kartya")
+	for _, choices := range []blueprint.Choices{
+		{Roles: map[string]string{"unit": "Mibben"}}, {Roles: map[string]string{"patient": "Karty"}},
+	} {
+		_, err := p.Answer(t.Context(), kept.DeliveryID, ingest.Answer{Choices: choices})
+		if ingesttest.Code(err) != "bad-parameter" {
+			t.Errorf("%v gives %v", choices.Roles, err)
+		}
+	}
+	p.answer(kept, ingest.Answer{})
+	p.wantRows("results", "730.*mmol/L", 56)
+}
+
+func TestASpecimenThatDividesNothingFillsItsColumn(t *testing.T) {
+	t.Parallel()
+	p := setUp(t, month(1, "status$", "specimen", ";final$", ";Serum"))
+	p.loads(further(1, "Patient ID,Collected,Analyte,Result,Units,Material", "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L,Urine"), january)
+	p.wantRows("results", "730.*Urine", 56)
+}
+
+func TestAMendedFileReplacesTheHeldOne(t *testing.T) {
+	t.Parallel()
+	const header, line = "Patient ID,Collected,Analyte,Result,Units", "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L"
+	p := setUp(t, month(1))
+	p.loads(further(1, header, line), january)
+	for query, c := range map[string]struct{ faulty, query string }{
+		february: {further(2, header, "%[1]s.0,%[2]s,%[3]s,%[4]s,mmol/L"), february},
+		march:    {further(3, header, line), "period=2025-04"},
+	} {
+		held := ingesttest.Must(p.try(c.faulty, "source=B&"+c.query))
+		p.loads(strings.ReplaceAll(c.faulty, ".0,", ","), query)
+		if _, err := p.Approve(t.Context(), held.DeliveryID, "steward", txn.Choices{}); err == nil {
+			t.Errorf("the file that was held for %q still counts", held.HeldFor)
+		}
+	}
+	p.wantRows("results", "730", 3*56)
+}
+
+func TestABareIDIsOfferedAsThePatient(t *testing.T) {
+	t.Parallel()
+	file := "id,bilirubin,albumin,platelets,seen\n"
+	for row := range 90 {
+		file += fmt.Sprintf("%d,%d.%d,3.%d,%d,2025-01-%02d\n", row/3+1, row/3+1, row%7, row%9, 150+row*7%90, row%28+1)
+	}
+	b := propose(t, file)
+	offersID := func(q blueprint.Question) bool { return q.Role == "patient" && q.Choices[0] == "id" }
+	if b.Measure.Test == "id" || !slices.ContainsFunc(b.Questions, offersID) {
+		t.Errorf("the test is %q, and the questions are %+v", b.Measure.Test, b.Questions)
+	}
 }

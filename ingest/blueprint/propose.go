@@ -46,9 +46,11 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 	wideness := p.roles.Wideness()
 	isWide := wideness != meaning.NotWide
 	switch {
-	case layout == LongLayout && (isWide || p.roles.Heading(meaning.Test) == ""),
+	case layout == LongLayout && (isWide || p.roles.Heading(meaning.Test) == "" || declared[meaning.Tests] != ""),
 		layout == "" && wideness >= meaning.ProbablyWide:
-		p.proposeTests(p.roles.TestColumns())
+		p.proposeTests(p.roles.TestColumns(func(i int) bool {
+			return file.Columns[i].Type.IsNumeric() && file.Columns[i].Nulls < file.Records-file.Rejected
+		}))
 	case !isWide:
 		p.proposeMeasure()
 	}

@@ -67,8 +67,10 @@ func (p *proposer) proposeTests(tests []meaning.TestColumn) {
 	p.KeepWords = isMostlyUnreadable(cells)
 	p.keepCodesApart()
 	for i := range p.fields {
-		if p.Columns[i].ReadAs == "" {
-			p.Columns[i].NoTest = p.roles.NoTest(i)
+		if c := &p.Columns[i]; c.ReadAs == "" {
+			if c.NoTest = p.roles.NoTest(i); c.NoTest == meaning.Unfilled {
+				c.Name = ""
+			}
 		}
 	}
 }

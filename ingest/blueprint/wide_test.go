@@ -119,3 +119,18 @@ func TestWholeNumbersBelowMergedCellsAreTests(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAPersonOverrulesAGuessedColumnOfTests(t *testing.T) {
+	file := "patient,taken,decile,kappa,lambda\n"
+	for row := range 80 {
+		decile := 1 + row%8
+		file += fmt.Sprintf("M%d,2025-01-%02d,%d,%d.%d,0.%d\n", 400+row, 1+row%28, decile, decile*decile, 1+row%9, 11+row)
+	}
+	sample := ingesttest.Must(ingest.Sniff(t.Context(), strings.NewReader(file), ingest.Options{}))
+	for _, roles := range []map[string]string{{"test": ""}, {"tests": "kappa|lambda"}} {
+		b := ingesttest.Must(blueprint.Choices{Roles: roles, Layout: blueprint.LongLayout}.Propose(sample))
+		if got := fate(b, "kappa") + fate(b, "lambda"); got != "test kappa|test lambda|" || b.Measure.Test != "test" {
+			t.Errorf("with %v: %s, and the measure %+v", roles, got, b.Measure)
+		}
+	}
+}

@@ -29,6 +29,8 @@ type Sniffed struct {
 	Notes    []string              `json:"notes,omitempty"` // how the file was read
 	Sample   [][]string            `json:"sample"`          // the first rows as text
 	Rows     [][]string            `json:"-"`               // more of them
+
+	IsPartial bool `json:"-"` // only the beginning of the file was read
 }
 
 // SniffColumn describes a column. Line and Example identify the cell that last widened its type.

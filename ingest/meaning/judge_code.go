@@ -95,7 +95,8 @@ func (a *Assignment) mayBeTest(c *column) bool {
 	if words.HasAll(word.Observation | word.Original) { // OMOP's measurement_source_value
 		words &^= word.Value
 	}
-	if patient := a.holders[Patient]; patient != nil && c.singlesOut(patient) {
+	patient := a.holders[Patient]
+	if patient != nil && c.singlesOut(patient) || patient == nil && c.words.Letters == "id" || c.hasUnitInHeading() {
 		return false
 	}
 	return ofTests.HasAll(words) && !c.isBlank() && c.holdsCodes() && c.words.score(Value)*c.share(numberCell) < 0.3 &&

@@ -66,9 +66,10 @@ type division struct {
 // divisionBy groups the results by test and by the cells of c. The tests of a wide file are its columns.
 func (a *Assignment) divisionBy(c *column) (d division) {
 	groups := map[string]map[string][]float64{}
+	mayOmitBlood := c.holdsSpecimens() // some systems state only the unusual ones
 	add := func(test string, value *column, row int) {
 		specimen := c.Cells[row]
-		if value.counts[value.Cells[row]] == 0 || c.counts[specimen] == 0 {
+		if value.counts[value.Cells[row]] == 0 || c.counts[specimen] == 0 && (specimen != "" || !mayOmitBlood) {
 			return
 		}
 		if groups[test] == nil {
@@ -93,7 +94,8 @@ func (a *Assignment) divisionBy(c *column) (d division) {
 		for one, values := range bySpecimen {
 			for other, others := range bySpecimen {
 				areBlood, isApart := blood[one] && blood[other], one != other && liesFarBelow(values, others)
-				d.recurs = d.recurs || one != other && !areBlood && !loincCell.MatchString(test)
+				areStated := one != "" && other != ""
+				d.recurs = d.recurs || one != other && areStated && !areBlood && !loincCell.MatchString(test)
 				d.separates = d.separates || isApart
 				d.inBlood = d.inBlood || isApart && areBlood
 			}
@@ -167,3 +169,13 @@ func (a *Assignment) mayGetOtherSpecimens(c *column) bool {
 
 // NamesBlood reports whether kinds of blood divide a test too, as plasma and whole blood divide haemoglobin.
 func (a *Assignment) NamesBlood() bool { return a.namesBlood }
+
+// PlainSpecimen returns the heading of a column of specimens that divides no test, as that of a culture, or "".
+func (a *Assignment) PlainSpecimen() string {
+	for _, c := range a.free() {
+		if c.mayDivideTests() && c.holdsSpecimens() || c.words.HasAny(word.Specimen) && c.words.score(Specimen) > 0 {
+			return c.Heading
+		}
+	}
+	return ""
+}

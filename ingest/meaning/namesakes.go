@@ -81,9 +81,6 @@ func (a *Assignment) RoleOf(heading string) Role {
 	return Role(max(at, 0))
 }
 
-// IsBlank reports whether the column at an index has no value.
-func (a *Assignment) IsBlank(index int) bool { return a.columns[index].isBlank() }
-
 // IsIncidental reports whether the results are shown to mean the same without the column at an index: it has one value
 // throughout, or its heading names something beside the result, such as the ward or the time of the report.
 func (a *Assignment) IsIncidental(index int) bool {

@@ -45,7 +45,7 @@ func (a *Assignment) Wideness() Wideness {
 		return c.hasUnitInHeading() || c.words.HasAny(word.Unit) && c.mostly(unitCell)
 	})
 	switch {
-	case len(tests) == 1:
+	case len(tests) == 1, a.hasNumberedHeadings():
 	case isOfSamples || hasUnits:
 		return SurelyWide
 	case len(tests) >= many:
@@ -68,8 +68,8 @@ func (a *Assignment) mayHaveTest(value *column) bool {
 }
 
 // TestColumns returns the columns that each hold one test's results. It takes from them the roles that were guessed
-// for a result.
-func (a *Assignment) TestColumns() []TestColumn {
+// for a result. hasNumbers reports whether the file has some in a column, perhaps only below the sampled rows.
+func (a *Assignment) TestColumns(hasNumbers func(index int) bool) []TestColumn {
 	for _, role := range []Role{Test, TestName, Value, Sign, Unit, Low, High, Range} {
 		a.holders[role] = nil
 	}
@@ -84,7 +84,7 @@ func (a *Assignment) TestColumns() []TestColumn {
 	var tests []TestColumn
 	for i, c := range a.columns {
 		isChosen := strings.Contains("|"+strings.ToLower(a.chosenTests)+"|", "|"+strings.ToLower(c.Heading)+"|")
-		if !isChosen && a.whyNoTest(c) != "" {
+		if why := a.whyNoTest(c); !isChosen && why != "" && (why != Unfilled || !hasNumbers(i)) {
 			continue
 		}
 		tests = append(tests, TestColumn{Index: i, Beside: map[Role]int{}})

@@ -14,8 +14,11 @@ import (
 // In a wide file, a column is a test unless its cells, or a heading that is known as a whole, show something else. One
 // word proves nothing: PT, AT and BAS are tests, although they also mean "patient", "at" and "low".
 
-// Unsure is the reason that NoTest gives if a person must decide.
-const Unsure = "it may be one, or say something about the patient"
+// The reasons that NoTest gives if a person must decide, and if a later file will.
+const (
+	Unsure   = "it may be one, or say something about the patient"
+	Unfilled = "it is empty, and is read as soon as a file fills it"
+)
 
 var (
 	manyDigitsCell = regexp.MustCompile(`^(\D*\d){5}`)
@@ -55,8 +58,10 @@ func (a *Assignment) whyNoTest(c *column) string {
 		return "its heading names something else"
 	case c.isBlank() && (c.mayNameRecord() || c.words.HasAny(word.Time|word.Sampling) && !c.isAbbreviation()):
 		return Unsure
-	case c.isBlank(): // nobody has had that test this month
-		return ""
+	case c.isBlank() && (c.isAbbreviation() || c.hasUnitInHeading() || amountHeading.MatchString(c.Heading)):
+		return "" // nobody has had that test this month
+	case c.isBlank(): // the next month may have results in it, or remarks about the patients
+		return Unfilled
 	case c.holdsSpecimens():
 		return "it holds specimens"
 	case c.mostly(unitCell) && c.share(numberCell) == 0 && len(c.counts) <= 2:

@@ -40,6 +40,8 @@ type Remembered struct {
 type storedRemembered struct {
 	Remembered
 	NextColumn uint32 `json:"next_column"` // of the table at that time
+
+	Empty []string `json:"empty,omitempty"` // headings that were left out while they had no cell
 }
 
 type rememberedDocument struct {
@@ -117,18 +119,19 @@ func (s *storedRemembered) fits(t *schema.Table) bool {
 // RememberedReading returns the reading of a source's header, which may be empty.
 func RememberedReading(snap *catalog.Snapshot, t *schema.Table, source string, header []string) (Reading, error) {
 	all, err := rememberedOf(snap, t, source)
-	return (&Memory{headers: all}).ConfirmedReading(t, header), err
+	reading, _ := (&Memory{headers: all}).ConfirmedReading(t, header)
+	return reading, err
 }
 
 // ConfirmedReading is RememberedReading for a load. It is empty if the table has changed since in a way that calls for
-// a new reading.
-func (m *Memory) ConfirmedReading(t *schema.Table, header []string) Reading {
+// a new reading. It holds only for a file that has no cell under the headings in empty.
+func (m *Memory) ConfirmedReading(t *schema.Table, header []string) (_ Reading, empty []string) {
 	for _, s := range m.headers {
 		if sameHeader(s.Header, header) && s.fits(t) {
-			return s.Reading
+			return s.Reading, s.Empty
 		}
 	}
-	return Reading{}
+	return Reading{}, nil
 }
 
 // NearestReading returns the latest reading of a header that has at least two thirds of the given headings. A file
@@ -141,7 +144,8 @@ func (m *Memory) NearestReading(t *schema.Table, header []string) Reading {
 		}
 		shared := slices.DeleteFunc(slices.Clone(header), func(h string) bool { return !known[dialect.HeadingKey(h)] })
 		if 3*len(shared) >= 2*len(header) && s.fits(t) {
-			return s.Within(header)
+			wasEmpty := func(h string) bool { return slices.Contains(s.Empty, strings.TrimSpace(h)) }
+			return s.Within(slices.DeleteFunc(slices.Clone(header), wasEmpty))
 		}
 	}
 	return Reading{}
@@ -150,7 +154,7 @@ func (m *Memory) NearestReading(t *schema.Table, header []string) Reading {
 // Remember stores the columns that a sender has confirmed, in place of any for the same header. If it cannot, it
 // returns the reason in words for the sender.
 func (rs Records) Remember(
-	ctx context.Context, t *schema.Table, source string, confirmed Remembered,
+	ctx context.Context, t *schema.Table, source string, confirmed Remembered, empty []string,
 ) (obstacle string) {
 	if obstacle := ObstacleToRemembering(source, confirmed.Header, confirmed.Columns); obstacle != "" {
 		return obstacle
@@ -162,12 +166,13 @@ func (rs Records) Remember(
 	}
 	hasHeader := func(s storedRemembered) bool { return sameHeader(s.Header, confirmed.Header) }
 	i := slices.IndexFunc(known, hasHeader)
-	if i >= 0 && known[i].Reading.String() == confirmed.Reading.String() && known[i].fits(t) {
+	isKnown := i >= 0 && known[i].Reading.String() == confirmed.Reading.String() && slices.Equal(known[i].Empty, empty)
+	if isKnown && known[i].fits(t) {
 		return ""
 	}
 
 	known = slices.DeleteFunc(known, hasHeader)
-	known = slices.Insert(known, 0, storedRemembered{confirmed, t.NextColumn})
+	known = slices.Insert(known, 0, storedRemembered{confirmed, t.NextColumn, empty})
 	known = known[:min(len(known), maxRemembered)]
 	body, err := json.Marshal(rememberedDocument{rememberedVersion, known})
 	for len(body) > maxRememberedBytes && len(known) > 1 {

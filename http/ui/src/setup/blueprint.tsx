@@ -356,7 +356,8 @@ function remarkOn(c: Planned) {
   if (c.part_of) return setupText.partOf(c.part_of);
   if (c.name) return c.no_test && setupText.whyNoTest(c.no_test);
   if (c.read_as === "test") return setupText.resultsOf(c.test?.code ?? c.heading, c.test?.unit);
-  return c.read_as ? setupText.readAs[c.read_as] : c.identifies && setupText.whyLeftOut(c.identifies);
+  if (c.read_as) return setupText.readAs[c.read_as];
+  return c.identifies ? setupText.whyLeftOut(c.identifies) : c.no_test && setupText.whyNoTest(c.no_test);
 }
 
 function Types({ plan: { columns }, change }: Editing) {

@@ -12,7 +12,6 @@ import (
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -66,7 +65,11 @@ func (l *Loader) eachRow(
 		return nil, nil
 	}
 
-	editor, err := l.editorOf(ctx, d)
+	original, err := l.writer.Receipts().Read(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	editor, err := profile.RejectEditor(l.cfg.Catalog.Snapshot(), d, original)
 	if err != nil {
 		return nil, err
 	}
@@ -86,15 +89,6 @@ func (l *Loader) eachRow(
 		}
 		return nil
 	})
-}
-
-// editorOf names the fields as an amendment will: by the delivery's own columns= and the source's mapping.
-func (l *Loader) editorOf(ctx context.Context, d *catalog.Delivery) (*reject.Editor, error) {
-	r, err := l.writer.Receipts().Read(ctx, d)
-	if err != nil {
-		return nil, err
-	}
-	return profile.RejectEditor(l.cfg.Catalog.Snapshot(), d, r)
 }
 
 // Correct edits rejected lines and loads them as one amendment, so each is tied to its line and counts once. A line

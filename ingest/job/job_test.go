@@ -155,12 +155,7 @@ func TestCrash(t *testing.T) {
 	}
 
 	reg = open(t, crash(t, dir))
-	left := reg.Interrupted("load")
-	if len(left) != 2 || left[0].ID != stored.ID || left[1].ID != unwanted.ID {
-		t.Fatalf("left: %+v", left)
-	}
-
-	for _, j := range left {
+	for _, j := range []job.Job{stored, unwanted} {
 		if _, err := reg.Resume(j.ID, func(ctx context.Context, _ *job.Reporter) (any, error) {
 			return "done", ctx.Err()
 		}); err != nil {
@@ -206,8 +201,11 @@ func TestStop(t *testing.T) {
 	}
 
 	reg = open(t, dir)
-	if left := reg.Interrupted("load"); len(left) != 1 || left[0].ID != stored.ID {
-		t.Errorf("left: %+v", left)
+	if _, err := reg.Resume(stored.ID, hang); err != nil {
+		t.Errorf("resume: %v", err)
+	}
+	if _, err := reg.Resume(ended.ID, hang); !errs.Is(err, errs.NotFound) {
+		t.Errorf("resume of an ended job: %v", err)
 	}
 	if j, _ := reg.Get(ended.ID); j.State != job.Canceled {
 		t.Errorf("the other: %+v", j)

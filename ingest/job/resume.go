@@ -1,29 +1,13 @@
 package job
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Interrupted returns the jobs of a kind that were running when the process ended, oldest first.
-func (reg *Registry) Interrupted(kind string) []Job {
-	reg.mu.Lock()
-	defer reg.mu.Unlock()
-	var out []Job
-	for _, e := range reg.interrupted {
-		if e.Kind == kind {
-			out = append(out, e.Job)
-		}
-	}
-	slices.SortFunc(out, func(x, y Job) int { return slices.Compare(x.ID[:], y.ID[:]) })
-	return out
-}
-
-// Resume restarts an interrupted job. If cancellation was requested, the work gets a canceled context, so that it can
-// still report an earlier success.
+// Resume restarts a job that was running when the process ended, and fails with "unknown-job" for any other. If
+// cancellation was requested, the work gets a canceled context, so that it can still report an earlier success.
 func (reg *Registry) Resume(id schema.ID, do Work) (Job, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()

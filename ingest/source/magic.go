@@ -12,38 +12,36 @@ const magicBytes = 16
 
 // unsupportedFormats lists the magic numbers of formats commonly uploaded by mistake. None is a plausible start of a
 // CSV header.
-func unsupportedFormats() []struct{ magic, what string } {
-	return []struct{ magic, what string }{
-		{"ARROW1\x00\x00", "an Arrow file"},
-		{"Obj\x01", "an Avro file"},
-		{"SQLite format 3\x00", "a SQLite database"},
-		{"%PDF-", "a PDF document"},
-		{"-----BEGIN PGP M", "encrypted with PGP"},
-		{"age-encryption.o", "encrypted with age"},
-		{"\x89PNG\r\n\x1a\n", "a PNG image"},
-		{"\xff\xd8\xff", "a JPEG image"},
-		{"BZh91AY&SY", "compressed with bzip2"},
-		{"\xfd7zXZ\x00", "compressed with xz"},
-		{"7z\xbc\xaf\x27\x1c", "a 7-Zip archive"},
-		{"\x04\x22\x4d\x18", "compressed with LZ4"},
-		{"Rar!\x1a\x07", "a RAR archive"},
-		{"GIF87a", "a GIF image"},
-		{"GIF89a", "a GIF image"},
-		{"II*\x00", "a TIFF image"},
-		{"MM\x00*", "a TIFF image"},
-		{"\x7fELF", "a program"},
-		{"MZ\x90\x00", "a program"},
-		{"\xff\xff\xff\xff", "an Arrow stream"},
-		{"\x89HDF\r\n", "an HDF5 file"},
-		{"\x00\x01\x00\x00Standard ", "an Access database"},
-		{"$FL2@(#)", "an SPSS file"},
-		{"$FL3@(#)", "an SPSS file"},
-		{"<stata_dta>", "a Stata file"},
-		{"HEADER RECORD***", "a SAS transport file"},
-		{"X\n\x00\x00\x00", "an R data file"},
-		{"RDX2\nX\n", "an R data file"},
-		{"RDX3\nX\n", "an R data file"},
-	}
+var unsupportedFormats = []struct{ magic, what string }{
+	{"ARROW1\x00\x00", "an Arrow file"},
+	{"Obj\x01", "an Avro file"},
+	{"SQLite format 3\x00", "a SQLite database"},
+	{"%PDF-", "a PDF document"},
+	{"-----BEGIN PGP M", "encrypted with PGP"},
+	{"age-encryption.o", "encrypted with age"},
+	{"\x89PNG\r\n\x1a\n", "a PNG image"},
+	{"\xff\xd8\xff", "a JPEG image"},
+	{"BZh91AY&SY", "compressed with bzip2"},
+	{"\xfd7zXZ\x00", "compressed with xz"},
+	{"7z\xbc\xaf\x27\x1c", "a 7-Zip archive"},
+	{"\x04\x22\x4d\x18", "compressed with LZ4"},
+	{"Rar!\x1a\x07", "a RAR archive"},
+	{"GIF87a", "a GIF image"},
+	{"GIF89a", "a GIF image"},
+	{"II*\x00", "a TIFF image"},
+	{"MM\x00*", "a TIFF image"},
+	{"\x7fELF", "a program"},
+	{"MZ\x90\x00", "a program"},
+	{"\xff\xff\xff\xff", "an Arrow stream"},
+	{"\x89HDF\r\n", "an HDF5 file"},
+	{"\x00\x01\x00\x00Standard ", "an Access database"},
+	{"$FL2@(#)", "an SPSS file"},
+	{"$FL3@(#)", "an SPSS file"},
+	{"<stata_dta>", "a Stata file"},
+	{"HEADER RECORD***", "a SAS transport file"},
+	{"X\n\x00\x00\x00", "an R data file"},
+	{"RDX2\nX\n", "an R data file"},
+	{"RDX3\nX\n", "an R data file"},
 }
 
 // lateMagics lists the magic numbers that do not begin a file.
@@ -76,7 +74,7 @@ func checkMagic(head []byte) error {
 	if isPGP(head) {
 		return errs.New(errs.MediaType, "not-csv", notTable, "encrypted with PGP").WithHint("decrypt it first")
 	}
-	for _, f := range unsupportedFormats() {
+	for _, f := range unsupportedFormats {
 		if bytes.HasPrefix(head, []byte(f.magic)) {
 			return unsupportedError(f.what)
 		}

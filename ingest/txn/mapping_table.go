@@ -40,20 +40,15 @@ func (tx *Tx) checkMappingChange(ctx context.Context, table uint32, cmd catalog.
 		return nil //nolint:nilerr // the catalog refuses it too, and has the last word on why
 	}
 
-	rows, err := readMapping(ctx, w.Rows(), after, table)
-	if err != nil {
+	problems, err := mappingProblems(ctx, w.Rows(), after, table)
+	if len(problems) == 0 {
 		return err
 	}
-	if problems := measure.Problems(rows, calendar.Canonical); len(problems) > 0 {
-		earlier, err := readMapping(ctx, w.Rows(), before, table)
-		if err != nil {
-			return err
-		}
-		if len(problems) >= len(measure.Problems(earlier, calendar.Canonical)) {
-			return problems[0]
-		}
+	earlier, err := mappingProblems(ctx, w.Rows(), before, table)
+	if err != nil || len(problems) < len(earlier) {
+		return err
 	}
-	return nil
+	return problems[0]
 }
 
 // CheckMapping returns why an existing table cannot become a mapping table, or nil.
@@ -61,17 +56,15 @@ func (c *Committer) CheckMapping(ctx context.Context, t *schema.Table) error {
 	if err := c.cfg.Writer.Caller(ctx).Whole(t); err != nil {
 		return err
 	}
-	rows, err := readMapping(ctx, c.cfg.Writer.Rows(), c.Snapshot(), t.ID)
-	if err != nil {
+	problems, err := mappingProblems(ctx, c.cfg.Writer.Rows(), c.Snapshot(), t.ID)
+	if len(problems) == 0 {
 		return err
 	}
-	if problems := measure.Problems(rows, calendar.Canonical); len(problems) > 0 {
-		return problems[0]
-	}
-	return nil
+	return problems[0]
 }
 
-func readMapping(ctx context.Context, reader stored.Rows, snap *catalog.Snapshot, table uint32) ([]measure.Row, error) {
+// mappingProblems reads a mapping table, and returns what is wrong with its rows.
+func mappingProblems(ctx context.Context, reader stored.Rows, snap *catalog.Snapshot, table uint32) ([]error, error) {
 	t, ok := snap.TableByID(table)
 	if !ok {
 		return nil, nil
@@ -99,5 +92,8 @@ func readMapping(ctx context.Context, reader stored.Rows, snap *catalog.Snapshot
 			rows = append(rows, measure.NewRow(values))
 		}
 	})
-	return rows, err
+	if err != nil {
+		return nil, err
+	}
+	return measure.Problems(rows, calendar.Canonical), nil
 }

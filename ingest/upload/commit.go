@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -154,20 +155,16 @@ func (s *Store) start(u *upload) (job.Job, error) {
 
 // Resume restarts interrupted loads. Call it once, when the catalog is ready.
 func (s *Store) Resume() error {
-	left := map[schema.ID]bool{}
-	for _, j := range s.cfg.Jobs.Interrupted(JobKind) {
-		left[j.ID] = true
-	}
-
 	for _, u := range s.uploads {
 		if u.Commit == nil {
 			continue
 		}
-		var err error
-		if left[u.Commit.Job] {
-			_, err = s.cfg.Jobs.Resume(u.Commit.Job, s.loadJob(u))
-		} else if _, unknown := s.cfg.Jobs.Get(u.Commit.Job); unknown != nil && !u.Commit.loaded() {
-			_, err = s.start(u) // crashed after recording the commit, before recording the job
+		_, err := s.cfg.Jobs.Resume(u.Commit.Job, s.loadJob(u))
+		if errcode.Is(err, "unknown-job") {
+			if u.Commit.loaded() {
+				continue
+			}
+			_, err = s.start(u) // it does nothing, unless a crash came between recording the commit and the job
 		}
 		if err != nil {
 			return err

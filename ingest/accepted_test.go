@@ -5,12 +5,13 @@ import (
 	"testing"
 )
 
-func TestRenamedHeadingWarnsWhileItsColumnIsNew(t *testing.T) {
+func TestRenamedHeadingIsANote(t *testing.T) {
 	r := newRig(t, 0)
-	wantMention(t, r.mustSend("t", "k,mg/dL\na,1\n", "source=A&period=2025-01").Warnings, `was named "mg_dL"`)
-	got := r.mustSend("t", "k,mg/dL\nb,1\n", "source=B&period=2025-01")
-	if wantMention(t, got.Notes, `was named "mg_dL"`); len(got.Warnings) > 0 {
-		t.Errorf("the table has the column: %q", got.Warnings)
+	for _, source := range []string{"A", "B"} { // the first creates the table
+		got := r.mustSend("t", "k,mg/dL\n"+source+",1\n", "period=2025-01&source="+source)
+		if wantMention(t, got.Notes, `was named "mg_dL"`); len(got.Warnings) > 0 {
+			t.Errorf("the warnings are %q", got.Warnings)
+		}
 	}
 }
 

@@ -103,7 +103,7 @@ func (c *conversion) isMisplaced(outside *slots.Outside) bool {
 func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
 	r.Warnings = slices.Concat(r.Warnings, c.ld.body.Warnings, c.ld.warnings, c.reader.Findings().Warnings)
-	r.Notes = slices.Concat(r.Notes, c.ld.body.Notes, c.ld.notes)
+	r.Notes = slices.Concat(r.Notes, c.ld.body.Notes, c.ld.notes, c.file.Renames)
 	outside, warning := c.totals.Dates.Result()
 	r.Outside = outside
 	if warning = c.adviseOnDates(outside, warning); warning != "" {

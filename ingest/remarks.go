@@ -26,8 +26,7 @@ const maxUsual = 1000
 func (c *conversion) sortRemarks(r *Receipt) {
 	t := c.target
 	t.Weigh(convert.Unusual, slices.Concat(c.file.Warnings, c.ld.body.Warnings, c.reader.Findings().Repairs)...)
-	if before, exists := c.ld.snapshot().TableByID(t.Table.ID); exists && t.Version != 0 {
-		t.Weigh(convert.Routine, c.file.SettledRenames(before)...)
+	if _, exists := c.ld.snapshot().TableByID(t.Table.ID); exists && t.Version != 0 {
 		t.Weigh(convert.Routine, c.confirmedByHeadings()...)
 		t.Weigh(convert.Routine, c.columnsNeverSent(r)...)
 	}

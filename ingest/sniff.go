@@ -141,6 +141,7 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 		Preamble: file.BaseLine, Trailer: e.Counts.Trailer, Aside: slices.Concat(file.Preamble, e.Trailer),
 		Rejected: e.Malformed.Count, Problems: e.Malformed.Kinds, Rejects: e.Malformed.First,
 		Warnings: append([]string{}, slices.Concat(file.Warnings, e.Findings.Warnings, e.Warnings)...),
+		Notes:    slices.Clone(file.Renames),
 	}
 	if n := len(e.Trailer); n > 0 && file.Dialect.Trailer == nil {
 		s.Evidence = append(s.Evidence, dialect.Evidence{

@@ -33,6 +33,7 @@ type File struct {
 
 	Names      []string // unique field names
 	Headings   []string // the file's own names, before any mapping; nil if it has none
+	Renames    []string // notes on the headings that have got another name
 	Width      int      // fields per record, including the LimitFields
 	Supplied   []string // columns that the load fills with constants, so the file need not have them
 	HasHeader  bool     // the scanner's first record is the header
@@ -53,8 +54,6 @@ type File struct {
 	Parquet *parquetscan.Scanner // the Scanner, if the file is Parquet
 	json    *jsonscan.Scanner    // the Scanner, if the file is JSON Lines
 	fhir    *fhirScanner         // the Scanner instead, if its lines are read as FHIR Observations
-
-	renames map[string][]string // the new names of headings, by the warning that reports them
 
 	input  *source.ReadAhead
 	head   []byte        // the first bytes to be scanned, until ReleaseHead

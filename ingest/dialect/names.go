@@ -154,8 +154,8 @@ func cleanName(s string) string {
 // SameName reports whether a mapping for one heading applies to the other.
 func SameName(a, b string) bool { return strings.EqualFold(cleanName(a), cleanName(b)) }
 
-// maxRenameWarnings bounds the warnings about one header.
-const maxRenameWarnings = 100
+// maxRenameNotes bounds the notes about one header.
+const maxRenameNotes = 100
 
 // uniqueNames names every field: col_3 for an empty cell, name_2 for a duplicate.
 func (f *File) uniqueNames(cells []string) []string {
@@ -169,7 +169,7 @@ func (f *File) uniqueNames(cells []string) []string {
 	}
 
 	out := make([]string, len(cells))
-	var renamed []string
+	renamed := 0
 	next := map[string]int{} // next suffix per name; thousands of columns may share one
 	for i, cell := range cells {
 		name := cleanName(cell)
@@ -187,40 +187,17 @@ func (f *File) uniqueNames(cells []string) []string {
 		taken[strings.ToLower(name)] = true
 		out[i] = name
 		if (f.HasHeader || f.Dialect.Format != "") && name != strings.TrimSpace(cell) {
-			if renamed = append(renamed, name); len(renamed) <= maxRenameWarnings {
-				f.warnOfRename(fmt.Sprintf("column %d has the header %q and was named %q", i+1, cell, name), name)
+			if renamed++; renamed <= maxRenameNotes {
+				note := fmt.Sprintf("column %d has the header %q and was named %q", i+1, cell, name)
+				f.Renames = append(f.Renames, note)
 			}
 		}
 	}
 
-	if len(renamed) > maxRenameWarnings {
-		further := renamed[maxRenameWarnings:]
-		f.warnOfRename(fmt.Sprintf("%d further columns were renamed", len(further)), further...)
+	if renamed > maxRenameNotes {
+		f.Renames = append(f.Renames, fmt.Sprintf("%d further columns were renamed", renamed-maxRenameNotes))
 	}
 	return out
-}
-
-func (f *File) warnOfRename(warning string, names ...string) {
-	if f.renames == nil {
-		f.renames = map[string][]string{}
-	}
-	f.Warnings = append(f.Warnings, warning)
-	f.renames[warning] = names
-}
-
-// SettledRenames returns the Warnings about renamed headings that need no decision, because table t already has a
-// column of the new name, or the field is left out.
-func (f *File) SettledRenames(t *schema.Table) (warnings []string) {
-	isOpen := func(name string) bool {
-		field := slices.Index(f.Names, name)
-		return t.Column(name) < 0 && (field < 0 || !f.Ignores(field))
-	}
-	for warning, names := range f.renames {
-		if !slices.ContainsFunc(names, isOpen) {
-			warnings = append(warnings, warning)
-		}
-	}
-	return warnings
 }
 
 // IsVirtual reports whether every table has this column implicitly. Mirrored files contain all but _segment.

@@ -87,10 +87,8 @@ func (f *File) Unpivot(tests []Test) (*File, error) {
 		w.add(&long, t)
 	}
 
-	// The names that were made for the tests' headings are of no column.
-	long.Warnings = slices.DeleteFunc(slices.Clone(f.Warnings), func(text string) bool {
-		return strings.Contains(text, " and was named ") || strings.HasSuffix(text, " were renamed")
-	})
+	long.Warnings = slices.Clone(f.Warnings)
+	long.Renames = nil // the names that were made for the tests' headings are of no column
 	for _, heading := range absent {
 		long.warn("the file has no column %q, which the mapping names", heading)
 	}

@@ -247,7 +247,7 @@ func (n *sampleNode) runJob(path string) string {
 // workAsUsual changes the sample data without any new feature, and returns an answer that shows the changes.
 func (n *sampleNode) workAsUsual() []exchange {
 	n.t.Helper()
-	n.must("PUT /v1/tables/labs/load?source=H1&period=2025-01&ack=mirror " + sampleMonth(7, 1, 50))
+	n.must("PUT /v1/tables/labs/load?source=H1&period=2025-01&mode=replace&ack=mirror " + sampleMonth(7, 1, 50))
 	n.must(askCSV + "DELETE FROM labs WHERE _source <> 'H1' OR _period <> '2025-01'")
 	n.must(askCSV + "UPDATE labs SET patient = 'X'")
 	n.must(askCSV + "CREATE TABLE cohort AS SELECT 'X' AS patient")

@@ -301,7 +301,7 @@ func prepareKey(t *testing.T, s *subject) {
 func prepareChange(t *testing.T, s *subject) {
 	t.Helper()
 	s.prepared(t, loads("2025-01", lines(100, manyRows), 201))
-	s.prepared(t, loads("2025-02", lines(200, fewRows), 201))
+	s.prepared(t, loads("2025-02&mode=append", lines(200, fewRows), 201)) // a part of a month may be small
 }
 
 func prepareHold(t *testing.T, s *subject) {

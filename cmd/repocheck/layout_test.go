@@ -133,6 +133,7 @@ var owners = map[string][]string{
 	"github.com/spf13/cobra":           {"cmd/assay", "cmd/release"},
 	"github.com/prometheus":            {"http/server", "node"},
 	"go.yaml.in/yaml":                  {"cmd/assay/internal/definitions"},
+	"gonum.org/v1/gonum":               {"storage/expr"},
 	"gonum.org/v1/plot":                {"bench/report"},
 	"github.com/HdrHistogram":          {"bench/drive"},
 	"github.com/yuin/goldmark":         {"http/manual"},

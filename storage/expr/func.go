@@ -82,6 +82,7 @@ func buildRegistry() {
 		subqueryFunctions(), intervalFunctions(), maskFunctions(), subjectFunctions(),
 		conversionFunctions(),
 		randomFunctions(), collationFunctions(), warnFunctions(), normalFunctions(), numberTextFunctions(),
+		distributionFunctions(),
 	}
 	registry.byName = map[string]*function{}
 	for _, family := range families {

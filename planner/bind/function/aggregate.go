@@ -87,6 +87,10 @@ func (b *Binder) ExpandAggregate(e *sqlparse.Call) (sqlparse.Expr, error) {
 	if e.Operator {
 		return nil, nil
 	}
+	if hint := argumentsHint(e.Name, len(e.Args)); hint != "" {
+		return nil, b.report.Errorf(e.Pos, errs.Meaning, "bad-arguments", 1582, "wrong number of arguments for %s",
+			strings.ToUpper(e.Name)).WithHint("%s", hint)
+	}
 	for _, s := range shorthands() {
 		if e.Name != s.name && !slices.Contains(s.aliases, e.Name) {
 			continue

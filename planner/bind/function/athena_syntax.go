@@ -13,7 +13,8 @@ var athenaFields = strings.Fields("week dow day_of_week doy day_of_year day_of_m
 
 // RewriteAthena returns what a call in Athena's dialect stands for, or nil if it can be bound as it is.
 func RewriteAthena(e *sqlparse.Call) sqlparse.Expr {
-	if !e.Athena || e.Operator || len(e.Args) == 0 {
+	isWeighted := e.Name == "approx_percentile" && len(e.Args) == 3 // as in Trino, whatever the dialect
+	if !e.Athena && !isWeighted || e.Operator || len(e.Args) == 0 {
 		return nil
 	}
 	plain := *e
@@ -46,24 +47,25 @@ func RewriteAthena(e *sqlparse.Call) sqlparse.Expr {
 	case "max_by/2", "min_by/2": // they return the NULL of their row
 		missing := w.newAggregate(e.Name, w.newCall(sqlparse.MissingTest, x), e.Args[1])
 		return w.formula("IF(a, NULL, b)", missing, w.Call)
-	case "approx_percentile/2":
-		return w.approxPercentile(x, e.Args[1])
+	case "approx_percentile/2", "approx_percentile/3":
+		last := len(e.Args) - 1
+		return w.approxPercentile(e.Args[:last], e.Args[last])
 	}
 	return nil
 }
 
 // approxPercentile returns the first value that exceeds a fraction of the rows, as Trino's digest does while it is
-// exact.
-func (w callRewriter) approxPercentile(x, fraction sqlparse.Expr) sqlparse.Expr {
+// exact. values has the value, and may have its weight.
+func (w callRewriter) approxPercentile(values []sqlparse.Expr, fraction sqlparse.Expr) sqlparse.Expr {
 	if fractions, several := sqlparse.ListElements(fraction); several {
 		var list []sqlparse.Expr
 		for _, f := range fractions {
-			list = append(list, w.approxPercentile(x, f))
+			list = append(list, w.approxPercentile(values, f))
 		}
 		return w.newCall("json_array", list...)
 	}
 	next := w.formula("CAST(a AS DECIMAL(20,18)) + IF(a < 1, 0.000000000000000001, 0)", fraction)
-	return w.newAggregate("percentile_disc", x, next)
+	return w.newAggregate("percentile_disc", append(slices.Clip(values), next)...)
 }
 
 // formula returns an expression in which a, b and so on stand for the arguments.

@@ -16,6 +16,22 @@ func UnsupportedReason(name string) string {
 	return ""
 }
 
+// argumentsHint suggests a replacement for an aggregate that takes more arguments in other engines, or returns "".
+func argumentsHint(name string, args int) string {
+	if args != 3 {
+		return ""
+	}
+	switch name {
+	case "max_by", "arg_max":
+		return "write ARRAY_AGG(x ORDER BY y DESC LIMIT 3) FILTER (WHERE y IS NOT NULL)"
+	case "min_by", "arg_min":
+		return "write ARRAY_AGG(x ORDER BY y LIMIT 3) FILTER (WHERE y IS NOT NULL)"
+	case "percentile_cont", "percentile", "quantile_cont", "quantile", "approx_quantile":
+		return "write PERCENTILE_DISC(x, y, 0.5) for the weights y; a percentile is exact, and takes no accuracy"
+	}
+	return ""
+}
+
 // replacementHints suggests replacements for unsupported functions of other engines.
 var replacementHints = map[string]string{
 	"first":           "write ARG_MIN(x, time), or ANY_VALUE(x)",
@@ -27,6 +43,9 @@ var replacementHints = map[string]string{
 	"cardinality":     "there are no arrays; write COUNT(*) or COUNT(DISTINCT x)",
 	"xxhash64":        "write MD5(x) or SHA2(x, 256)",
 	"to_iso8601":      "write DATE_FORMAT(x, '%Y-%m-%dT%H:%i:%sZ')",
+	"array_join":      "write LISTAGG(x, ',') WITHIN GROUP (ORDER BY x) for rows, or CONCAT_WS(',', x, y) for columns",
+	"map_agg":         "write JSON_OBJECTAGG(x, y), which gives a JSON object",
+	"element_at":      "write JSON_VALUE(doc, '$[0]') for the first element, or JSON_VALUE(doc, '$.key') for a key",
 
 	"tostartofinterval":       "write DATE_BIN('15 minutes', x)",
 	"totimezone":              "write x AT TIME ZONE 'Europe/Vienna'",

@@ -10,6 +10,9 @@ import (
 
 // newQuantile implements MEDIAN, PERCENTILE_CONT and PERCENTILE_DISC.
 func newQuantile(s Spec) (accum.State, []schema.Type) {
+	if HasWeight(s) {
+		return quantile.NewWeighted(quantileConfig(s)), []schema.Type{schema.TypeBinary}
+	}
 	return quantile.New(quantileConfig(s)), []schema.Type{schema.TypeBinary}
 }
 

@@ -133,8 +133,35 @@ func resolvePercentile(s Spec) (Spec, error) {
 	if s.Name == "percentile_cont" {
 		return resolveMedian(s)
 	}
+	if HasWeight(s) {
+		return resolveWeightedPercentile(s)
+	}
 	s.Result = s.Args[0]
 	return s, nil
+}
+
+// resolveWeightedPercentile takes values of 64 bits, since only those can be counted. Whole weights stay exact.
+func resolveWeightedPercentile(s Spec) (_ Spec, err error) {
+	if s.Distinct {
+		return s, badCall(s.Name, "does not take DISTINCT here")
+	}
+
+	value := s.Args[0]
+	if !value.IsTemporal() {
+		if value, err = numeric(s.Name, value); err != nil {
+			return s, err
+		}
+	}
+	if value.Class() == schema.ClassInt128 || value.Unrounded {
+		value = schema.TypeDouble
+	}
+
+	weight, err := numeric(s.Name, s.Args[1])
+	s.Args[0], s.Args[1], s.Result = value, schema.TypeDouble, value
+	if weight.IsExact() && weight.Scale == 0 && !weight.Unrounded {
+		s.Args[1] = schema.TypeInt64
+	}
+	return s, err
 }
 
 // fraction reads a constant from 0 to 1 as num/den. A DOUBLE is taken by its shortest decimal text, so that 0.9 means

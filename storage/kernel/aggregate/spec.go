@@ -29,9 +29,11 @@ func TakesOrder(name string) bool {
 // Infallible reports whether the function has a result for any group, such as a count, or a sum that cannot overflow.
 func (s *Spec) Infallible() bool {
 	switch s.Name {
-	case "count", "min", "max", "any_value", "arg_min", "arg_max", "approx_count_distinct", "percentile_disc", "mode",
+	case "count", "min", "max", "any_value", "arg_min", "arg_max", "approx_count_distinct", "mode",
 		"stddev_pop", "stddev_samp", "var_pop", "var_samp", "corr", "covar_pop", "covar_samp":
 		return true
+	case "percentile_disc":
+		return !HasWeight(*s)
 	case "median", "percentile_cont":
 		return s.Args[0].Class() != schema.ClassInt128
 	case "sum", "avg": // of 64-bit numbers, they always fit the widest decimal

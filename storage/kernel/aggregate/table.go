@@ -156,9 +156,10 @@ func listDefinitions() []Definition {
 		},
 		{
 			Name: "percentile_disc", Aliases: []string{"quantile_disc"},
-			Args: "x, fraction", MinArgs: 1, MaxArgs: 1, Params: 1, Distinct: true,
+			Args: "x [, weight], fraction", MinArgs: 1, MaxArgs: 2, Params: 1, Distinct: true,
 			resolve: resolvePercentile, state: newQuantile,
-			Doc: "exact percentile: the first value whose cumulative distribution reaches the fraction",
+			Doc: "exact percentile: the first value whose cumulative distribution reaches the fraction. " +
+				"A weight is at least 1, and counts to four decimals",
 		},
 		{
 			Name: "product", Args: "x", MinArgs: 1, MaxArgs: 1,

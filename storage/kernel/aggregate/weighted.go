@@ -23,6 +23,9 @@ const (
 
 // WeightOf returns how an aggregate handles pre-aggregated rows.
 func WeightOf(s Spec) Weight {
+	if HasWeight(s) {
+		return WeightRefused
+	}
 	if s.Distinct && s.Name != "group_concat" {
 		return WeightIgnored
 	}
@@ -52,6 +55,9 @@ func WeightOf(s Spec) Weight {
 // AcceptsWeights reports whether this release can compute an aggregate from weighted rows. WeightOf leaves out the
 // percentiles and variances of 128-bit decimals, which nodes of releases 0.4 and 0.5 would refuse.
 func AcceptsWeights(s Spec) bool {
+	if HasWeight(s) {
+		return false
+	}
 	isVariance := strings.HasPrefix(s.Name, "stddev_") || strings.HasPrefix(s.Name, "var_")
 	return WeightOf(s) != WeightRefused || (isVariance || IsPercentile(s)) && s.Args[0].Class() == schema.ClassInt128
 }
@@ -60,6 +66,9 @@ func AcceptsWeights(s Spec) bool {
 func IsPercentile(s Spec) bool {
 	return s.Name == "median" || s.Name == "percentile_cont" || s.Name == "percentile_disc"
 }
+
+// HasWeight reports whether s is a percentile whose second argument is a weight from the statement.
+func HasWeight(s Spec) bool { return s.Name == "percentile_disc" && len(s.Args) == 2 }
 
 // UpdateWeighted implements accum.Weighted.
 func (c *count) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {

@@ -18,7 +18,8 @@ const orderedRows = 8
 
 // needsOrder reports whether an aggregate is a percentile or MODE, over frames that overlap much.
 func needsOrder(s *Spec, f frames, b *Block) bool {
-	if s.Name != "mode" && !aggregate.IsPercentile(*s.Aggregate) {
+	isRanked := s.Name == "mode" || aggregate.IsPercentile(*s.Aggregate)
+	if !isRanked || aggregate.HasWeight(*s.Aggregate) { // the tree counts each row once
 		return false
 	}
 	_, rows := f.measure(0, b.Len)

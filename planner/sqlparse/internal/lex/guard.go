@@ -150,7 +150,10 @@ func (s *Source) CheckVerb() error {
 		vt.INSERT, vt.REPLACE, vt.UPDATE, vt.DELETE, vt.SET, vt.PREPARE, vt.EXECUTE, vt.DEALLOCATE:
 		return nil
 	case vt.CREATE:
-		if s.CreatesTable() > 0 || s.createsView() {
+		if s.CreatesTable() > 0 {
+			return s.checkTableProperties()
+		}
+		if s.createsView() {
 			return nil
 		}
 		return s.unsupported(first, "CREATE "+strings.ToUpper(s.RawAt(1)), "CREATE TABLE and CREATE VIEW are supported")

@@ -15,6 +15,11 @@ func dialectHints() []struct{ pattern, hint string } {
 		stats  = "write DESCRIBE t, or SELECT MIN(x), MAX(x), AVG(x), COUNT(x) FROM t"
 		series = "write SELECT n FROM generate_series(1, 10) AS s (n)"
 	)
+	const ( // for Athena
+		unload = "run the query alone and save its answer: assay sql -o parquet 'SELECT * FROM t' > t.parquet, " +
+			"or add format=parquet to the URL; a schedule writes to a bucket"
+		partitions = "write SELECT partition_name, table_rows FROM information_schema.partitions WHERE table_name = 't'"
+	)
 	return []struct{ pattern, hint string }{
 		{"^|(|) PIVOT", PivotHint},
 		{"PIVOT (", PivotHint},
@@ -24,6 +29,9 @@ func dialectHints() []struct{ pattern, hint string } {
 		{"^ SUMMARIZE", stats},
 		{"^ DESCRIBE|DESC TABLE", "write DESCRIBE t"},
 		{"^ DECLARE", "write SET @name = value"},
+		{"^ UNLOAD", unload},
+		{"^ MSCK", "write REFRESH TABLE t for an attached table; a loaded one needs no repair"},
+		{"^ SHOW PARTITIONS", partitions},
 		{"WITH OFFSET", "write WITH ORDINALITY before the alias; it counts from 1"},
 		{"EXTRACT ( WEEK (", "write WEEK(x, 0) for WEEK(SUNDAY), WEEK(x, 5) for WEEK(MONDAY)"},
 		{"SELECT|,|( DIV (", "write a DIV b"},
@@ -112,6 +120,21 @@ func (s *Source) matches(from int, parts []string) bool {
 		}
 	}
 	return true
+}
+
+// checkTableProperties refuses Athena's CREATE TABLE t WITH (format = ...).
+func (s *Source) checkTableProperties() error {
+	for i, t := range s.Tokens {
+		if t.Type == vt.AS || t.Type == vt.SELECT {
+			break
+		}
+		if s.matches(i, []string{"WITH", "(", "_", "="}) {
+			return s.unsupported(t, "CREATE TABLE with properties", "write CREATE TABLE u AS SELECT * FROM t: "+
+				"every table is Parquet, in Assay's own place; for partitions, declare its columns with PARTITION BY, "+
+				"and then INSERT")
+		}
+	}
+	return nil
 }
 
 // Hints for a malformed PIVOT or UNPIVOT.

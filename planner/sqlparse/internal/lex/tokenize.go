@@ -68,6 +68,12 @@ func (s *Source) Tokenize() error {
 func (s *Source) lexError(t Token) error {
 	what := "unexpected character"
 	if t.Start < len(s.Text) && s.Text[t.Start] == '[' {
+		// Athena's partitioned_by = ARRAY['day'] belongs to a statement that has a hint of its own.
+		if strings.EqualFold(s.RawAt(0), "unload") || s.CreatesTable() > 0 {
+			if err := s.CheckVerb(); err != nil {
+				return err
+			}
+		}
 		return s.Invalidf(Pos{Offset: t.Start, Length: 1}, "unsupported-syntax", 1235, "not supported: arrays [...]").
 			WithHint("write IN (a, b), or (VALUES (a), (b)) AS t (x) in FROM")
 	}

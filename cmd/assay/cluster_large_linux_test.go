@@ -227,7 +227,7 @@ func TestUpgradeKeepsShufflesWorking(t *testing.T) {
 		coordinator, victim *member
 		interrupted         knownQuery
 	}{{old[0], upgraded[1], wideWindowQuery()}, {upgraded[0], old[1], twoShufflesQuery()}} {
-		for _, q := range []knownQuery{joinQuery(), windowQuery(), twoShufflesQuery(), sortedQuery()} {
+		for _, q := range []knownQuery{joinQuery(), windowQuery(), twoShufflesQuery(), sortedQuery(), zoneQuery()} {
 			noError(t, q.check(c.coordinator, nil))
 		}
 		if err := c.interrupted.check(c.coordinator, c.victim.p.kill); err != nil {

@@ -67,6 +67,12 @@ func sortedQuery() knownQuery {
 	return knownQuery{"SELECT n FROM labs ORDER BY patient, n", labsRows, labsRows * (labsRows - 1) / 2}
 }
 
+// zoneQuery has one group only if all its nodes agree on Cuba's offset, which tzdata 2026f has changed for that day.
+func zoneQuery() knownQuery {
+	const local = "CONVERT_TZ(TIMESTAMP '2026-12-15 12:00:00' + INTERVAL n % 60 MINUTE, 'UTC', 'America/Havana')"
+	return knownQuery{"SELECT COUNT(*) FROM labs GROUP BY HOUR(" + local + ")", 1, labsRows}
+}
+
 func sourcesQuery() knownQuery {
 	return knownQuery{"SELECT SUM(n) FROM visits GROUP BY _source", largeSources, largeSources * (largeSources - 1) / 2}
 }

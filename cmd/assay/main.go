@@ -10,7 +10,6 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"syscall"
-	_ "time/tzdata" // queries name time zones, and machines may have no database of them
 
 	_ "golang.org/x/crypto/x509roots/fallback" // the image has no certificate authorities with which to check S3
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/storage/timezone"
 	"github.com/spf13/cobra"
 )
 
@@ -27,7 +28,8 @@ func versionOf(linked string, info *debug.BuildInfo) string {
 
 // describeVersion adds the commit if the build recorded it, because all commits between two releases share a number.
 func describeVersion() string {
-	text := fmt.Sprintf("%s %s/%s %s", version, runtime.GOOS, runtime.GOARCH, runtime.Version())
+	text := fmt.Sprintf("%s %s/%s %s tzdata %s",
+		version, runtime.GOOS, runtime.GOARCH, runtime.Version(), timezone.Version())
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, setting := range info.Settings {
 			if setting.Key == "vcs.revision" {

@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"conversion decimal errs failpoint plural priority remedy segment/parquetmeta subject testtier vfs ways wire",
-		"panics",
+		"panics timezone",
 		"calendar errcode prefetch steps storedjson",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/s3 segment/compression word",

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // metrics backs /metrics. It has its own registry so that several servers can run in one process.
@@ -101,7 +102,9 @@ func (m *metrics) registerNodeGauges(deps Dependencies) {
 func (m *metrics) registerBuildInfo(version string) {
 	m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "assay_build_info", Help: "Always 1; the labels name this node's version.",
-		ConstLabels: prometheus.Labels{"version": version, "go_version": runtime.Version()},
+		ConstLabels: prometheus.Labels{
+			"version": version, "go_version": runtime.Version(), "tzdata_version": timezone.Version(),
+		},
 	}, func() float64 { return 1 }))
 }
 

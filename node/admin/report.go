@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 const (
@@ -127,6 +128,7 @@ type Workload struct {
 // Report is a node's own status.
 type Report struct {
 	Version      string     `json:"version"`
+	TZData       string     `json:"tzdata,omitempty"`
 	Started      time.Time  `json:"started_at"`
 	Clock        time.Time  `json:"clock"`
 	Leap         float64    `json:"clock_leap_seconds,omitempty"` // that expiry does not follow yet
@@ -167,6 +169,7 @@ func (a *Admin) Report() *Report {
 	st := a.cfg.Catalog.Status()
 	r := &Report{
 		Version:      a.cfg.Version,
+		TZData:       timezone.Version(),
 		MaxLevel:     catalog.MaxLevel,
 		Started:      a.started,
 		Clock:        time.Now().UTC(),

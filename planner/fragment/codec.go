@@ -2,18 +2,19 @@ package fragment
 
 import (
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/wire"
 )
 
 // Append appends the encoding of f to dst.
 func Append(dst []byte, f *Fragment) ([]byte, error) {
-	return encode(dst, func(c *codec) { c.wireFragment(f) })
+	return encode(dst, func(c *codec) { c.wireTask(f) })
 }
 
 // Decode decodes a fragment that occupies all of b.
 func Decode(b []byte) (*Fragment, error) {
 	f := &Fragment{}
-	if err := decode(b, func(c *codec) { c.wireFragment(f) }); err != nil {
+	if err := decode(b, func(c *codec) { c.wireTask(f) }); err != nil {
 		return nil, err
 	}
 	return f, nil
@@ -31,8 +32,10 @@ func decode(b []byte, body func(*codec)) error {
 	c.wireHeader()
 	body(c)
 
-	if err := c.w.End(); err != nil {
-		// Always Corrupt, even for an unknown function: coordinators of every release retry that on another node.
+	if err := c.w.End(); errs.Is(err, errs.Unavailable) { // see wireZoneArchive
+		return err
+	} else if err != nil {
+		// Corrupt even for an unknown function: coordinators of every release retry that on another node.
 		return errs.New(errs.Corrupt, "bad-fragment", "malformed fragment: %s", err.Error())
 	}
 	return nil
@@ -51,11 +54,17 @@ func (c *codec) wireHeader() {
 	}
 }
 
+func (c *codec) wireTask(f *Fragment) {
+	c.wireFragment(f)
+	c.wireZoneArchive()
+}
+
 func (c *codec) wireFragment(f *Fragment) {
 	c.w.Raw(f.Query[:])
 	wire.Bounded(c.w, &f.Stage, maxStages)
 	wire.Uvarint(c.w, &f.CatalogIndex)
 	c.w.String(&f.Zone)
+	c.namesZone = expr.IsNamedZone(f.Zone)
 	wire.Varint(c.w, &f.MemoryLimit)
 	kind := f.Output.Kind
 	if f.Output.Grouped {

@@ -36,6 +36,8 @@ type codec struct {
 	version byte
 	depth   int
 	scratch []byte // for encoding expressions
+
+	namesZone bool // what has been coded so far depends on the archive of time zones
 }
 
 // wireOrdinal codes a column ordinal, or -1 for none.
@@ -126,16 +128,16 @@ func (c *codec) wireOptionalExpr(p *expr.Expr) {
 	if !c.w.Reading() {
 		c.scratch = expr.Append(c.scratch[:0], *p)
 		c.w.Append(c.scratch...)
-		return
+	} else {
+		e, rest, err := expr.Decode(c.w.Rest())
+		if err != nil {
+			c.w.Fail(err)
+			return
+		}
+		c.w.Next(c.w.Remaining() - len(rest))
+		*p = e
 	}
-
-	e, rest, err := expr.Decode(c.w.Rest())
-	if err != nil {
-		c.w.Fail(err)
-		return
-	}
-	c.w.Next(c.w.Remaining() - len(rest))
-	*p = e
+	c.namesZone = c.namesZone || expr.ConvertsZones(*p)
 }
 
 func (c *codec) wireExpr(p *expr.Expr) {

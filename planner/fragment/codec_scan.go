@@ -3,6 +3,7 @@ package fragment
 import (
 	"math"
 
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -160,6 +161,7 @@ func (c *codec) wireSegmentStats(s *schema.Segment) {
 
 func (c *codec) wireSegmentTail(s *schema.Segment) {
 	c.w.String(&s.Location)
+	c.namesZone = c.namesZone || expr.IsNamedZone(s.Reading().Zone)
 	wire.Uvarint(c.w, &s.Added)
 	wire.Uvarint(c.w, &s.Removed)
 }

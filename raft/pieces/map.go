@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/panics"
@@ -182,7 +183,9 @@ func (m *mapping) runSomewhere(ctx context.Context, node string, p piece) (any, 
 		if node == r.cfg.Node || r.cfg.Peers.Alive(node) {
 			out, err = m.runOn(ctx, node, p.input, turn{r.shareOf(m.job.job.Spec), m.job.job.Urgent})
 		}
-		passing := errs.Is(err, errs.Unavailable) || errs.Is(err, errs.Busy)
+		// A node of another release may be unable to decode a piece's plan, for example because of its time zones.
+		declined := node != r.cfg.Node && errcode.Is(err, "bad-fragment")
+		passing := declined || errs.Is(err, errs.Unavailable) || errs.Is(err, errs.Busy)
 		if !passing && !errs.Is(err, errs.DiskFull) || ctx.Err() != nil {
 			return out, node, err
 		}

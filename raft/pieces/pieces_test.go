@@ -5,6 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -107,6 +109,43 @@ func TestFinishedPiecesSurviveARestart(t *testing.T) {
 	}
 	if stop(); bytes.Contains(l.written, []byte("Patient4711")) {
 		t.Error("the catalog's log has the private input")
+	}
+}
+
+// A node of release 0.6 answers like this if a piece's plan names a time zone.
+func TestPieceThatANodeCannotDecodeRunsElsewhere(t *testing.T) {
+	refusal, err := json.Marshal(pieces.Outcome{
+		Failure: pieces.FailureOf(errs.New(errs.Corrupt, "bad-fragment", "trailing data of length 6")),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	asked := make(chan struct{})
+	markAsked := sync.OnceFunc(func() { close(asked) })
+	peers := &pieces.Peers{
+		Workers: func() []string { return []string{"n1", "old"} },
+		Alive:   func(string) bool { return true },
+		Holders: func(schema.ID) []string { return nil },
+		Call: func(context.Context, string, *http.Request) (*http.Response, error) {
+			markAsked()
+			return &http.Response{Body: io.NopCloser(bytes.NewReader(refusal))}, nil
+		},
+	}
+
+	cfg := pieces.Config{Node: "n1", Catalog: newLog(t), Peers: peers, Dir: t.TempDir(), Cores: 1}
+	r, _ := process(t, cfg, func(ctx context.Context, n int) (int, error) {
+		select { // this node must not finish all pieces before the other has got one
+		case <-asked:
+		case <-ctx.Done():
+		}
+		return n, ctx.Err()
+	})
+	j, err := r.Start(t.Context(), pieces.Spec{Kind: "sum", Key: "k"}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if j = await(t, r, j.ID, ended); string(j.Result) != "45" {
+		t.Errorf("the job ends as %+v", j)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 func column(t schema.Type) expr.Expr { return &expr.Column{Index: 0, Name: "c", Typ: t} }
@@ -73,9 +74,9 @@ func TestBindErrors(t *testing.T) {
 
 // TestZone reads timestamps on the clock of a zone, and a text constant on the same clock.
 func TestZone(t *testing.T) {
-	berlin, err := time.LoadLocation("Europe/Berlin")
+	berlin, err := timezone.Load("Europe/Berlin")
 	if err != nil {
-		t.Skip("no time zone database")
+		t.Fatal(err)
 	}
 
 	at := time.Date(2025, 3, 30, 1, 30, 0, 0, time.UTC).UnixMicro() // 03:30 after the clock went forward

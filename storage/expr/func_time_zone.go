@@ -1,13 +1,12 @@
 package expr
 
 import (
-	"path"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/timefmt"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // Location resolves an IANA zone name or a UTC offset such as +05:30. The empty name is UTC.
@@ -29,19 +28,21 @@ func Location(name string) (*time.Location, error) {
 	if strings.EqualFold(name, "local") {
 		return nil, errs.New(errs.Invalid, "bad-time-zone", "the server's local time zone cannot be used; name a zone")
 	}
-	if zone, ok := loadedZones.Load(name); ok {
-		return zone.(*time.Location), nil
-	}
-
-	zone, err := time.LoadLocation(name)
-	if err == nil && path.Clean(name) == name {
-		loadedZones.Store(name, zone)
-	}
-	return zone, err
+	return timezone.Load(name)
 }
 
-// loadedZones spares reading a zone's file for each statement, and for each segment that is pruned by CONVERT_TZ.
-var loadedZones sync.Map
+// IsNamedZone reports whether Location takes a zone's offsets from the archive, as opposed to UTC or a fixed offset.
+func IsNamedZone(name string) bool {
+	return name != "" && !strings.EqualFold(name, "utc") && name[0] != '+' && name[0] != '-'
+}
+
+// ConvertsZones reports whether an expression may read named zones other than the request's.
+func ConvertsZones(e Expr) bool {
+	return contains(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && c.Name == "convert_tz"
+	})
+}
 
 func zoneOf(env *Env) *timefmt.Zone {
 	if env == nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/testtier"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // An expression that can fail for some row must never be reported as infallible.
@@ -95,7 +96,7 @@ func neverFails(t *testing.T, e expr.Expr, env expr.Env, b *batch.Batch) {
 func TestInfallibleHolds(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	g, found := newGenerator(r), 0
-	vienna, err := time.LoadLocation("Europe/Vienna")
+	vienna, err := timezone.Load("Europe/Vienna")
 	if err != nil {
 		t.Fatal(err)
 	}

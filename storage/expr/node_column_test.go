@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/testtier"
+	"github.com/assaydb/assay/storage/timezone"
 	"pgregory.net/rapid"
 )
 
@@ -94,7 +95,7 @@ func TestTextsByColumn(t *testing.T) {
 
 // Hours are formatted once each, also before 1970 and where clocks change by half an hour.
 func TestHoursAreFormatted(t *testing.T) {
-	zone, err := time.LoadLocation("Australia/Lord_Howe")
+	zone, err := timezone.Load("Australia/Lord_Howe")
 	if err != nil {
 		t.Fatal(err)
 	}

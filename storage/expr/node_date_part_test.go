@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timezone"
 	"pgregory.net/rapid"
 )
 
@@ -15,7 +16,7 @@ import (
 // encoding.
 func TestPartsOfTimestamps(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		zone, err := time.LoadLocation(
+		zone, err := timezone.Load(
 			rapid.SampledFrom([]string{"UTC", "Europe/Berlin", "America/St_Johns"}).Draw(t, "zone"))
 		if err != nil {
 			t.Fatal(err)

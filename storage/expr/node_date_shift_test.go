@@ -9,11 +9,12 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/testtier"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // Intervals give the same by column as by row: at the ends of months and of the calendar, and before 1970.
 func TestDatesAreShiftedByColumn(t *testing.T) {
-	berlin, err := time.LoadLocation("Europe/Berlin")
+	berlin, err := timezone.Load("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}

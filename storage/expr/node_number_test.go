@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/testtier"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 func drawNumberType(t *rapid.T) schema.Type {
@@ -126,7 +127,7 @@ func TestRemainderOfDoubles(t *testing.T) {
 
 // TestExpressionsOfTheDay crosses a new year and a change of clocks. Its reference has no dictionaries.
 func TestExpressionsOfTheDay(t *testing.T) {
-	zone, err := time.LoadLocation("America/Sao_Paulo")
+	zone, err := timezone.Load("America/Sao_Paulo")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,7 +167,7 @@ func TestExpressionsOfTheDay(t *testing.T) {
 
 // TestTruncByColumn covers a change of clocks at midnight, and a wall clock before the first valid date.
 func TestTruncByColumn(t *testing.T) {
-	zone, err := time.LoadLocation("America/Sao_Paulo")
+	zone, err := timezone.Load("America/Sao_Paulo")
 	if err != nil {
 		t.Fatal(err)
 	}

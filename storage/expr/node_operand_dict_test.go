@@ -8,12 +8,13 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // One program sees batches whose times advance, repeat and scatter, so its dictionaries grow, settle and are replaced.
 // The reference has no dictionaries.
 func TestFunctionsOfComputedCodes(t *testing.T) {
-	zone, err := time.LoadLocation("Australia/Lord_Howe")
+	zone, err := timezone.Load("Australia/Lord_Howe")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // TestInstantAroundClockChanges compares with a search for the first moment at which the clock shows a time or later.
@@ -20,7 +22,7 @@ func TestInstantAroundClockChanges(t *testing.T) {
 		"Australia/Sydney", "Australia/Lord_Howe", "Pacific/Apia", "Pacific/Chatham", "Africa/Casablanca",
 		"Asia/Tehran",
 	} {
-		loc, err := time.LoadLocation(name)
+		loc, err := timezone.Load(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,7 +49,7 @@ func TestInstantAroundClockChanges(t *testing.T) {
 func TestWallsInAnyOrder(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 31))
 	for _, name := range []string{"Europe/Berlin", "Africa/Casablanca", "Africa/Cairo", "Asia/Tokyo"} {
-		loc, err := time.LoadLocation(name)
+		loc, err := timezone.Load(name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 	"github.com/assaydb/assay/storage/timefmt"
+	"github.com/assaydb/assay/storage/timezone"
 )
 
 // Parquet counts days in the Gregorian calendar throughout. Java's old classes switch to the Julian one before
@@ -82,7 +83,7 @@ func javaZone(name string) *time.Location {
 			return time.FixedZone(name, seconds)
 		}
 	}
-	if zone, err := time.LoadLocation(name); err == nil && name != "" && name != "Local" {
+	if zone, err := timezone.Load(name); err == nil {
 		return zone
 	}
 	return nil

@@ -198,9 +198,6 @@ func (b *queryBinder) intervalsAsText(n logical.Node) logical.Node {
 	for i, f := range fields {
 		if f.Type.IsInterval() {
 			p.Exprs[i] = &expr.Cast{Operand: p.Exprs[i], To: schema.TypeVarchar}
-			b.report.WarnOnce(sqlparse.Pos{}, "interval-as-text",
-				fmt.Sprintf("column %q is an interval, which MySQL does not "+
-					"have, and is given as text; EXTRACT(EPOCH FROM x) gives its seconds", f.Name))
 		}
 	}
 	p.Input = n

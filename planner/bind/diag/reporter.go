@@ -74,8 +74,3 @@ func (r *Reporter) WarnOnce(p sqlparse.Pos, code, text string) {
 func (r *Reporter) Warned(p sqlparse.Pos, code string) bool {
 	return slices.ContainsFunc(*r.warnings, func(w sqlparse.Warning) bool { return w.Code == code && w.Pos == p })
 }
-
-// Retract removes the warnings with the given code at p.
-func (r *Reporter) Retract(p sqlparse.Pos, code string) {
-	*r.warnings = slices.DeleteFunc(*r.warnings, func(w sqlparse.Warning) bool { return w.Code == code && w.Pos == p })
-}

@@ -70,7 +70,6 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 // resolveCall picks the rewrite, macro or built-in for a call and checks its arguments for likely mistakes.
 func (b *Binder) resolveCall(e *sqlparse.Call, args []expr.Expr) (out expr.Expr, err error) {
 	if days := ageIdiom(e, args); days != nil {
-		b.report.Retract(e.Args[0].Position(), "date-arithmetic")
 		b.report.WarnOnce(e.Pos, "date-as-number",
 			"(date - date) / 10000 is taken as MySQL's idiom for years and computes with "+
 				"the digits YYYYMMDD; write TIMESTAMPDIFF(YEAR, a, b) for years, DATEDIFF(b, a) / 10000 for days")

@@ -33,12 +33,6 @@ func (b *Binder) checkDateNumbers(e *sqlparse.Call, args []expr.Expr, out expr.E
 	if !ok {
 		return
 	}
-	if (e.Name == "+" || e.Name == "-") && (c.Name == "datediff" || c.Typ.Kind == schema.Date) &&
-		!slices.ContainsFunc(logical.ExprTypes(args), schema.Type.IsInterval) {
-		b.report.WarnOnce(e.Pos, "date-arithmetic",
-			"+ and - of dates count days here, where MySQL computes with the digits "+
-				"YYYYMMDD; DATEDIFF(b, a) and d + INTERVAL n DAY mean the same in both")
-	}
 
 	for _, o := range c.Operands {
 		for k, ok := o.(*expr.Cast); ok && !slices.Contains(args, expr.Expr(k)); k, ok = k.Operand.(*expr.Cast) {

@@ -53,7 +53,7 @@ func TestRememberedProbesFollowEveryChange(t *testing.T) {
 		for step := range 60 {
 			if latest.IsZero() || rng.IntN(5) > 0 {
 				rest := []string{
-					"GLU,2025-01-01,<5,mmol/L", "GLU,2025-01-01,clot,mmol/L", "GLU,2025-01-01,5,g/L",
+					"GLU,2025-01-01,<5,mmol/L", "GLU,2025-01-01,2+,mmol/L", "GLU,2025-01-01,5,g/L",
 					"NEW,2025-01-01,5,g/L",
 				}
 				row := "GLU,2025-01-01,6,mmol/L"

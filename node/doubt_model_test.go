@@ -22,13 +22,13 @@ type reportedResult struct {
 	source, patient, test, unit string
 	sign                        string
 	number                      float64
-	isWord                      bool
+	isWord, hasDigit            bool
 }
 
 var doubtedTests = []string{"K", "NA", "CREA", "GLU", "CRP", "EGFR", "HB", "A1C"}
 
-// drawReported gives GLU two units, CRP and EGFR limits, and HB words. The patient OUT, who has opted out, has all of
-// those in K. A1C has two units as well, but only one for each patient.
+// drawReported gives GLU two units, CRP and EGFR limits, HB words, and CREA words with digits. The patient OUT, who has
+// opted out, has all of those in K. A1C has two units as well, but only one for each patient.
 func drawReported(r *rand.Rand) (all []reportedResult) {
 	units := map[string]string{"K": "mmol/L", "NA": "mmol/L", "CREA": "mg/dL", "GLU": "mg/dL", "CRP": "mg/L", "HB": "g/L"}
 	for _, source := range []string{"H1", "H2"} {
@@ -47,6 +47,8 @@ func drawReported(r *rand.Rand) (all []reportedResult) {
 					x.sign, x.number = ">", []float64{6, 9}[r.IntN(2)]
 				case test == "HB" && odd:
 					x.isWord = true
+				case test == "CREA" && odd:
+					x.isWord, x.hasDigit = true, true
 				}
 				all = append(all, x)
 			}
@@ -55,6 +57,7 @@ func drawReported(r *rand.Rand) (all []reportedResult) {
 	out := reportedResult{source: "H1", patient: "OUT", test: "K", unit: "mmol/L", number: 4}
 	limit, word, other := out, out, out
 	limit.sign, word.isWord, other.unit = ">", true, "mEq/L"
+	word.hasDigit = true
 	all = append(all, limit, word, other)
 
 	r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
@@ -109,6 +112,10 @@ func mixesUnitsWithin(rows []reportedResult, labels ...string) bool {
 
 func hasWord(rows []reportedResult) bool {
 	return slices.ContainsFunc(rows, func(x reportedResult) bool { return x.isWord })
+}
+
+func hasWordWithDigit(rows []reportedResult) bool {
+	return slices.ContainsFunc(rows, func(x reportedResult) bool { return x.hasDigit })
 }
 
 func hasLimit(rows []reportedResult) bool {
@@ -188,7 +195,7 @@ func (c condition) kept() []reportedResult {
 
 // isDoubtful judges the comparison on some rows, which the answer keeps apart by some columns.
 func (c condition) isDoubtful(rows []reportedResult, keys []string) bool {
-	return c.compares != nil && (hasWord(rows) || mixesUnits(rows, keys) ||
+	return c.compares != nil && (hasWordWithDigit(rows) || mixesUnits(rows, keys) ||
 		slices.ContainsFunc(rows, func(x reportedResult) bool {
 			least, greatest := x.bounds()
 			return c.compares(least) != c.compares(greatest)
@@ -243,7 +250,7 @@ func (q questioner) drawSummary() question {
 			return true
 		case aggregate == "COUNT":
 			return false
-		case hasWord(rows) || mixesUnits(rows, shown):
+		case hasWordWithDigit(rows) || mixesUnits(rows, shown):
 			return true
 		case aggregate == "FLOOR":
 			return hasLimit(rows)
@@ -261,9 +268,22 @@ func (q questioner) drawPivot() question {
 		items = append(items, fmt.Sprintf("%s(CASE WHEN test = '%s' THEN value END)", aggregate, test))
 		rows := keepReported(q.rows, func(x reportedResult) bool { return x.test == test })
 		keys := []string{"patient"}
-		doubtful = doubtful || hasWord(rows) || mixesUnits(rows, nil) || dependsOnLimits(aggregate, rows, keys)
+		doubtful = doubtful || hasWordWithDigit(rows) || mixesUnits(rows, nil) || dependsOnLimits(aggregate, rows, keys)
 	}
 	sql := "SELECT " + strings.Join(items, ", ") + " FROM " + q.from + " GROUP BY patient" + q.oneOf("", " LIMIT 11")
+	return question{sql: sql, doubtful: func([]int) bool { return doubtful }}
+}
+
+// drawRecursion computes a moving average, which takes one result in each round.
+func (q questioner) drawRecursion() question {
+	test := q.oneOf(doubtedTests...)
+	rows := keepReported(q.rows, func(x reportedResult) bool { return x.test == test && !x.isWord })
+	sql := "WITH RECURSIVE r AS (SELECT value AS v, ROW_NUMBER() OVER (ORDER BY id) AS i FROM " + q.from +
+		" WHERE test = '" + test + "' AND value IS NOT NULL), " +
+		"e AS (SELECT i, CAST(v AS DOUBLE) AS z FROM r WHERE i = 1 " +
+		"UNION ALL SELECT r.i, 0.1 * r.v + 0.9 * e.z FROM e JOIN r ON r.i = e.i + 1) SELECT MAX(z) FROM e"
+	lacksNumber := slices.ContainsFunc(q.rows, func(x reportedResult) bool { return x.test == test && x.hasDigit })
+	doubtful := lacksNumber || hasLimit(rows) || mixesUnits(rows, nil)
 	return question{sql: sql, doubtful: func([]int) bool { return doubtful }}
 }
 
@@ -275,10 +295,16 @@ func (s site) withReported(rows []reportedResult) site {
 		csv := "id,patient,test,value,unit\n"
 		for _, x := range keepReported(rows, func(x reportedResult) bool { return x.source == source }) {
 			value := fmt.Sprintf("%s%.1f", x.sign, x.number)
-			if x.isWord {
+			if x.hasDigit {
+				value = "2+"
+			} else if x.isWord {
 				value = "pending"
 			}
-			csv += fmt.Sprintf("%d,%s,%s,%s,%s\n", x.id, x.patient, x.test, value, x.unit)
+			unit := x.unit
+			if x.test == "NA" && source == "H2" {
+				unit = "mmol/l"
+			}
+			csv += fmt.Sprintf("%d,%s,%s,%s,%s\n", x.id, x.patient, x.test, value, unit)
 		}
 		s.deliver("labs", source, "2025-01", csv)
 	}
@@ -340,7 +366,7 @@ func TestStrictWarningsAgainstAModel(t *testing.T) {
 			}
 			q := questioner{r, reader.from, reader.rows, reader.from != "copied"}
 			drawers := []func() question{
-				q.drawListing, q.drawListing, q.drawSummary, q.drawSummary, q.drawPivot,
+				q.drawListing, q.drawListing, q.drawSummary, q.drawSummary, q.drawPivot, q.drawRecursion,
 				q.drawShape, q.drawShape, q.drawShape, q.drawShape, q.drawShape,
 			}
 			for range testtier.Size(t, 40, 400) {

@@ -147,7 +147,7 @@ func TestOnlyAPickedLimitWarns(t *testing.T) {
 func TestStandardViewWarnsOfTheMasksInUse(t *testing.T) {
 	s := openQuietSite(t, nil).withResults().withUsers()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE", "ALTER TABLE labs SET PROTECTED",
-		"GRANT SELECT ON labs TO ana")
+		"GRANT SELECT ON labs TO ana", "CREATE MASK ON labs (patient) TO ana USING NULL")
 	s.as("ana").warnsOf("masked-column", map[string]bool{
 		"SELECT code_std, AVG(value_std) FROM labs_standard GROUP BY 1": false,
 		"SELECT MIN(patient) FROM labs_standard":                        true,

@@ -181,6 +181,19 @@ func TestExplainSaysWhyRollupsAreNotRead(t *testing.T) {
 	}
 }
 
+func TestRollupsKnowWhichWordsHaveDigits(t *testing.T) {
+	l := newSmallCountedLabs(openSite(t, map[string]string{"rollups": "always", "compact": "off"}))
+	l.count()
+	l.expectLines(`SELECT COUNT(*) FROM labs WHERE REGEXP_LIKE(value__text, '\\p{Nd}|^word$')`, "4 read")
+
+	const mean = "SELECT AVG(value) FROM labs WHERE test = 'K'"
+	l.warnsOf("words-as-null", map[string]bool{mean: false})
+	const rows = "900001,P1,K,2025-06-01,2+,mg/dL\n900002,P1,K,2025-06-01,4,mg/dL\n"
+	l.deliver("labs", "H0", "2025-06", mappedResults+rows)
+	l.count()
+	l.warnsOf("words-as-null", map[string]bool{mean: true})
+}
+
 func TestOptOutsApplyBeforeRollupsFollow(t *testing.T) {
 	l := newSmallCountedLabs(openSite(t, map[string]string{"rollups": "always", "compact": "off"}))
 	l.count()

@@ -37,7 +37,7 @@ func TestStrictWarnings(t *testing.T) {
 	s.must(accepting("mixed-units"))
 	s.expectCode(accepting("mixed_units"), "bad-variable")
 	s.sql("ALTER TABLE labs ADD COLUMN value__comparator TEXT", "ALTER TABLE labs ADD COLUMN value__text TEXT")
-	s.deliver("labs", "H2", "2025-02", resultColumns+"P3,GLU,>300,mg/dL\nP3,GLU,pending,mg/dL\n")
+	s.deliver("labs", "H2", "2025-02", resultColumns+"P3,GLU,>300,mg/dL\nP3,GLU,2+,mg/dL\n")
 	s.expectCode(accepting("mixed-units, words-as-null"), "doubtful-answer")
 	s.expectCode(accepting("mixed-units, limits-as-values"), "doubtful-answer")
 	s.must(accepting("mixed-units, limits-as-values, words-as-null"))

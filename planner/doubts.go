@@ -105,7 +105,8 @@ func (s *execution) warnIfHeld(d doubt.Doubt, read *readSet) bool {
 func (s *execution) holds(b *bind.Binder, d doubt.Doubt, query *physical.Plan, lastStep int) bool {
 	holds := true
 	s.env.Steps.TryWithin(lastStep-s.env.Steps.Used(), func() {
-		test, budget := d.Test.Built(), max(cheapProbeBytes, 2*query.Bytes)
+		queryBytes := query.Bytes + s.meter.earlier.Bytes // a recursive CTE has run before its query
+		test, budget := d.Test.Built(), max(cheapProbeBytes, 2*queryBytes)
 		// An estimate would tell a restricted reader of hidden rows, and is no reason to refuse a strict one.
 		if test.Early || s.footprint.restricted || s.req.HidesWarnings && s.hasStrictWarnings() {
 			budget = math.MaxInt64

@@ -70,7 +70,7 @@ func labResults() string {
 		case patient == 1 && test == 2:
 			value = "<0.5"
 		case patient == 1 && test == 3:
-			value = "pending"
+			value = "2+"
 		case patient == 1 && test == 4:
 			unit = "g/L"
 		}

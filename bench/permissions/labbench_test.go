@@ -63,20 +63,28 @@ func benchmarkProtected(b *testing.B, perSource, prefix string) {
 		"CREATE USER ada DEFAULT ROLE analyst", "GRANT SELECT ON labs TO ada",
 		"INSERT INTO opt_outs (patient) SELECT DISTINCT patient_id FROM labs WHERE patient_id LIKE '%07'")
 	users, queries := []context.Context{db.as("sam"), db.as("ada")}, workload.LabBench()
-	for _, user := range users {
-		db.runLabBench(user)
+	// The reader cannot look for a real number, and looks for an absent pseudonym instead.
+	spellings := []*strings.Replacer{
+		strings.NewReplacer(), strings.NewReplacer("'P000012345'", "'0123456789abcdef0123456789abcdef'"),
+	}
+	run := func(k int, sql string) {
+		req := &planner.Request{SQL: spellings[k].Replace(sql), Cache: "bypass"}
+		if _, _, err := db.query(users[k], req); err != nil {
+			b.Fatal(err)
+		}
+	}
+	for k := range users {
+		for _, q := range queries {
+			run(k, q.SQL)
+		}
 	}
 
 	var total [2]time.Duration
 	each := make([][2]time.Duration, len(queries))
 	for b.Loop() {
 		for i, q := range queries {
-			for k, user := range users {
-				took := cpuTime(func() {
-					if _, _, err := db.query(user, &planner.Request{SQL: prefix + q.SQL, Cache: "bypass"}); err != nil {
-						b.Fatal(err)
-					}
-				})
+			for k := range users {
+				took := cpuTime(func() { run(k, prefix+q.SQL) })
 				each[i][k] += took
 				total[k] += took
 			}

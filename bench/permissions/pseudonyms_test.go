@@ -29,7 +29,7 @@ func TestShortcutsKeepProtectedAnswers(t *testing.T) {
 			for n := range 10_000 {
 				fmt.Fprintf(&csv, format+",%d\n", rng.IntN(8000), n)
 			}
-			slot := fmt.Sprint("period=2025-01&source=H", source)
+			slot := fmt.Sprint("approve&period=2025-01&source=H", source)
 			if _, err := db.send(db.as("token"), "r", slot, csv.String()); err != nil {
 				t.Fatal(err)
 			}

@@ -341,7 +341,7 @@ var builtMessages = map[string]string{
 	"oidc-no-role":       "single sign-on gave you no role",
 	"quota-exceeded":     "a limit or budget of the user or network is used up",
 	"summary-behind":     "the materialized view is behind its tables",
-	"words-as-null":      "words such as pending count as NULL here",
+	"words-as-null":      "words count as NULL here: any that are returned or stored, and those with digits in a figure",
 }
 
 func errorsPage(t *testing.T, _ *client.Client, p *page) {

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/raft/measure"
 )
 
 // The thresholds of the rule for medians.
@@ -42,14 +44,12 @@ func (c Change) SuggestsUnit(fewPatients bool) bool {
 	return apart && (ratio >= ofManyUnits || ratio >= ofNarrowTest && isNarrow)
 }
 
-// smallLiter matches a liter that is written l, with or without a prefix, as in mmol/l, mg/dl and fl.
-var smallLiter = regexp.MustCompile(`(^|[^\pL])[dcmuµμnpf]?l($|[^\pL])`)
+var smallLiter = regexp.MustCompile(measure.SmallLiter)
 
-// canonical gives the two spellings of the liter one key. Elsewhere case matters, as between mU and MU.
+// canonical gives the two spellings of the liter one key.
 func (k Key) canonical() Key {
 	if strings.Contains(k.Unit, "l") && !strings.HasSuffix(k.Unit, "L") {
-		capitalize := func(liter string) string { return strings.Replace(liter, "l", "L", 1) }
-		k.Unit = smallLiter.ReplaceAllStringFunc(k.Unit, capitalize)
+		k.Unit = smallLiter.ReplaceAllString(k.Unit, "${1}L")
 	}
 	return k
 }

@@ -76,15 +76,32 @@ func (t companionTables) ValueOfUnit(scan *logical.Scan, column int) int {
 
 // resolveCompanions completes a plan that is about to leave the binder, and warns of numbers used on their own.
 func (st *statement) resolveCompanions(n logical.Node, output reported.Use) (_ logical.Node, err error) {
-	hasUnits := len(st.totals.units) > 0
-	if !st.totals.markers && !st.totals.companions && !hasUnits {
+	if n, err = st.checkUses(n, output); err != nil {
+		return nil, err
+	}
+	return st.alignCompanions(n)
+}
+
+// mayHaveCompanions reports whether the plans of the statement so far need the work of package reported or units.
+func (t *statementTotals) mayHaveCompanions() bool {
+	return t.markers || t.companions || len(t.units) > 0
+}
+
+// checkUses is the first half of resolveCompanions. It returns the plan with its markers resolved.
+func (st *statement) checkUses(n logical.Node, output reported.Use) (_ logical.Node, err error) {
+	if output != reported.Deferred {
+		if err := checkPseudonyms(n, st.totals.hashes, st.report); err != nil {
+			return nil, err
+		}
+	}
+	if !st.totals.mayHaveCompanions() {
 		return n, nil
 	}
 	if n, err = reported.Resolve(n, st.companions); err != nil {
 		return nil, err
 	}
 
-	if warns := st.companions.mayHold != nil; warns && hasUnits {
+	if warns := st.companions.mayHold != nil; warns && len(st.totals.units) > 0 {
 		plain := reported.Strip(n)
 		leaves := output != reported.Deferred && !st.totals.keepsUnits
 		st.raise(units.Check(plain, leaves, st.totals.units, st.companions))
@@ -95,7 +112,25 @@ func (st *statement) resolveCompanions(n logical.Node, output reported.Use) (_ l
 	if st.totals.companions && st.companions.mayHold != nil {
 		st.raise(reported.Check(n, output, st.companions))
 	}
+	return n, nil
+}
 
+// resolveUnchecked is resolveCompanions for a plan whose uses are checked as a part of another.
+func (st *statement) resolveUnchecked(n logical.Node) (_ logical.Node, err error) {
+	if !st.totals.mayHaveCompanions() {
+		return n, nil
+	}
+	if n, err = reported.Resolve(n, st.companions); err != nil {
+		return nil, err
+	}
+	return st.alignCompanions(n)
+}
+
+// alignCompanions is the second half of resolveCompanions.
+func (st *statement) alignCompanions(n logical.Node) (_ logical.Node, err error) {
+	if !st.totals.mayHaveCompanions() {
+		return n, nil
+	}
 	if n, err = reported.Align(n, st.companions); err != nil {
 		return nil, err
 	}

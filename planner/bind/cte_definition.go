@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -25,4 +26,6 @@ type workingTable struct {
 	columns []batch.Field
 	rows    *rowBuffer
 	unknown bool // the CTE is only planned
+
+	references []logical.Node // to the rows, in the latest plan of the recursive terms
 }

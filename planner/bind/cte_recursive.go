@@ -35,9 +35,9 @@ func (b *cteBinder) bindRecursive(c cteDefinition) (logical.Node, error) {
 	case r.columns == nil:
 		return nil, errSelfReference
 	case r.unknown:
-		return unknownRows(r.columns), nil
+		return r.marked(unknownRows(r.columns)), nil
 	default:
-		return r.rows.plan(), nil
+		return r.marked(r.rows.plan()), nil
 	}
 }
 
@@ -134,7 +134,8 @@ func (b *cteBinder) iterate(
 	if decorrelate.IsCorrelated(anchor) {
 		return nil, b.badRecursion(c, "it references the outer query")
 	}
-	anchor, err := b.resolveCompanions(anchor, reported.Returned)
+	asBound := anchor
+	anchor, err := b.resolveUnchecked(anchor)
 	if err != nil {
 		return nil, err
 	}
@@ -153,8 +154,8 @@ func (b *cteBinder) iterate(
 
 	r.rows = &rowBuffer{columns: r.columns}
 	if b.run == nil {
-		_, err := b.bindIteration(c, r, steps, op)
-		return r.rows.plan(), err
+		r.unknown = true
+		return r.rows.plan(), b.checkRecursion(c, r, op, asBound, steps)
 	}
 
 	result := &recursionResult{all: rowBuffer{columns: r.columns}, fresh: r.rows}
@@ -166,6 +167,9 @@ func (b *cteBinder) iterate(
 		r.unknown = true
 		if err == nil {
 			err = b.runRound(c, r, steps, op, result)
+		}
+		if err == nil {
+			err = b.checkRecursion(c, r, op, asBound, steps)
 		}
 		return unknownRows(r.columns), b.report.Locate(err, c.Pos)
 	}
@@ -180,6 +184,10 @@ func (b *cteBinder) iterate(
 
 		r.rows, result.fresh = result.fresh, &rowBuffer{columns: r.columns}
 		err = b.runRound(c, r, steps, op, result)
+	}
+	if err == nil {
+		r.rows = &result.all
+		err = b.checkRecursion(c, r, op, asBound, steps)
 	}
 	return result.all.plan(), b.report.Locate(err, c.Pos)
 }
@@ -205,7 +213,12 @@ func (b *cteBinder) runRound(
 	if decorrelate.IsCorrelated(step) {
 		return b.badRecursion(c, "it references the outer query")
 	}
-	if step, err = b.resolveCompanions(step, reported.Returned); err != nil {
+	if r.readsRowByRow(step) { // checkRecursion checks all rounds at once
+		step, err = b.resolveUnchecked(step)
+	} else {
+		step, err = b.resolveCompanions(step, reported.Returned)
+	}
+	if err != nil {
 		return err
 	}
 	return b.run(b.quotients.LowerToFractions(step), result.add)
@@ -240,6 +253,7 @@ func (b *cteBinder) bindIteration(
 	c cteDefinition, r *workingTable, steps []sqlparse.Query, op *sqlparse.SetOperation,
 ) (logical.Node, error) {
 	all := &logical.Union{}
+	r.references = nil
 	for _, q := range steps {
 		n, err := b.bindQuery(q)
 		if err != nil {

@@ -20,7 +20,7 @@ type Access struct {
 	RowFilter expr.Expr            // BOOLEAN, nil for all rows
 	Hidden    map[uint32]bool      // by column ID
 	Masks     map[uint32]expr.Expr // replacement values by column ID
-	MaskNames map[uint32]string    // such as YEAR, for warnings
+	MaskNames map[uint32]string    // such as YEAR, for warnings; none for a hash in all rows
 	Warning   string               // for every statement that reads the table
 
 	Hashes     map[uint32]string // for the masks that give hashes; equal if the values can be compared

@@ -101,7 +101,7 @@ func (t *statementTotals) recordScan(s *logical.Scan, a Access, borrowed bool) {
 
 	t.scans[s] = a
 	for id, key := range a.Hashes {
-		t.hashes[a.Masks[id]] = hashedColumn{s.Table, id, key}
+		t.hashes[a.Masks[id]] = hashedColumn{s.Table, id, key, a.MaskNames[id] == ""}
 		if id == s.Table.Subject.Column && a.Subject != nil {
 			t.hashes[a.Subject] = t.hashes[a.Masks[id]]
 		}

@@ -75,6 +75,7 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 	st, cat := *b.statement, *b.catalog
 	st.report, st.session.settings = diag.NewReporter(b.report.SQL, new([]sqlparse.Warning)), nil
 	st.session.roles, cat.borrowed = nil, true
+	st.onDoubt = nil // a probe would tell of rows that the view does not show
 	if b.env != nil {
 		st.env = &expr.Env{Now: b.env.Now, Steps: b.env.Steps}
 	}
@@ -125,6 +126,7 @@ func (b *viewBinder) bindDefinition(
 		env:        b.env,
 		session:    session{principal: b.session.principal, roles: b.session.roles, settings: b.session.settings},
 		run:        b.run,
+		onDoubt:    b.onDoubt,
 		quotients:  b.quotients,
 		totals:     b.totals,
 		companions: b.companions,
@@ -144,7 +146,7 @@ func (b *viewBinder) bindDefinition(
 		n, err = b.bindNested(nested, &cat, q)
 	}
 	if err == nil {
-		err = checkHashes(n, b.totals.hashes, access.Author)
+		err = checkViewHashes(n, b.totals.hashes, access.Author)
 	}
 	if err == nil {
 		query := n

@@ -21,11 +21,13 @@ func addMasks(a *bind.Access, view access.TableView, rows []expr.Expr, policy *a
 	a.Masks, a.MaskNames, a.Hashes = map[uint32]expr.Expr{}, map[uint32]string{}, map[uint32]string{}
 	for id, how := range view.Masks {
 		forms := formsOf(id, view.Parts, rows)
-		a.MaskNames[id] = how.String()
 		if len(forms) == 1 && len(forms[0].rows) < len(rows) || len(forms) > 1 {
 			a.MaskNames[id] = mixedName(forms)
 			a.Masks[id], err = mixedExpr(t, id, forms, policy)
 		} else {
+			if how.Method != access.MaskHash {
+				a.MaskNames[id] = how.String()
+			}
 			a.Masks[id], err = maskExpr(t, id, how, policy.HashKey(how.Label))
 		}
 		if err != nil {

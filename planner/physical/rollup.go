@@ -227,7 +227,7 @@ func markCells(needs []inputNeed, e expr.Expr, cells bool) {
 	}
 }
 
-// treatsWordsAlike reports whether e is a test that has the same outcome for all words.
+// treatsWordsAlike reports whether e is a test that has the same outcome for a word and for its stand-in.
 func treatsWordsAlike(e expr.Expr) bool {
 	mayBeWord := func(v schema.Value) bool { return v.Type.Kind != schema.Varchar || rollup.IsWord(v.S) }
 	switch e := e.(type) {
@@ -237,6 +237,10 @@ func treatsWordsAlike(e expr.Expr) bool {
 		isNoWord := func(operand expr.Expr) bool {
 			text, ok := operand.(*expr.Literal)
 			return ok && !mayBeWord(text.Value)
+		}
+		if e.Name == "regexp" && len(e.Operands) == 2 {
+			pattern, ok := e.Operands[1].(*expr.Literal)
+			return ok && pattern.Value.S == rollup.DigitPattern
 		}
 		compares := e.Name == "=" || e.Name == "<>"
 		return e.Name == "is null" || e.Name == "is not null" || compares && slices.ContainsFunc(e.Operands, isNoWord)

@@ -1,8 +1,10 @@
 package rollup
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
+	"unicode"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -12,8 +14,23 @@ import (
 // hospital's corrections are counted too, or else each cold one would cost every card a request to the store.
 const MinRows = 50_000
 
-// word stands in for every word in a column of Layout.Words.
-const word = "word"
+// These stand in for the words in a column of Layout.Words. Rollups of version 0.6 have only the first.
+const (
+	anyWord   = "word"  // it may have a digit
+	plainWord = "plain" // it has none
+)
+
+// DigitPattern is a regular expression for the words that may hide a number, such as "5.9 mg". It has the same outcome
+// for a word and for what stands in for that word.
+const DigitPattern = `\p{Nd}|^` + anyWord + `$`
+
+// standIn returns what a rollup stores for a word. It must agree with DigitPattern.
+func standIn(word []byte) string {
+	if string(word) == anyWord || bytes.ContainsFunc(word, unicode.IsDigit) {
+		return anyWord
+	}
+	return plainWord
+}
 
 // IsWord is false for the two texts that mean, like NULL, that a result is a number. A rollup keeps those as they are.
 func IsWord(cell string) bool { return cell != "" && cell != "=" }
@@ -22,7 +39,8 @@ func IsWord(cell string) bool { return cell != "" && cell != "=" }
 type Layout struct {
 	// Columns begins with the test and ends with the value. The rows are sorted in this order.
 	Columns []uint32
-	// Words has the columns of which a rollup records only which cells are words, since free text can name a patient.
+	// Words has the columns of which a rollup records only which cells are words, with or without digits, since free
+	// text can name a patient.
 	Words []uint32
 }
 
@@ -197,7 +215,7 @@ func (c *cellCodes) bitsOf(v *batch.Vector, row int) []byte {
 	c.bits = c.bits[:0]
 	switch class := v.Type.Class(); {
 	case c.isWord && IsWord(string(v.Bytes(row))):
-		c.bits = append(c.bits, word...)
+		c.bits = append(c.bits, standIn(v.Bytes(row))...)
 	case class == schema.ClassInt64:
 		c.bits = binary.LittleEndian.AppendUint64(c.bits, uint64(v.Int64(row)))
 	case class == schema.ClassFloat64:

@@ -76,15 +76,19 @@ func readBack(t *testing.T, data []byte) (counts map[string]int64, tests []strin
 
 func TestCountsEqualAPlainModel(t *testing.T) {
 	noText := schema.NullValue(schema.TypeVarchar)
-	texts := []schema.Value{noText, noText, schema.TextValue(""), schema.TextValue("="), schema.TextValue("Mr Secret")}
+	texts := []schema.Value{noText, noText, schema.TextValue(""), schema.TextValue("=")}
+	standIns := map[string]string{"Mr Secret": "plain", "Secret 5": "word", "word": "word"}
+	for _, word := range slices.Sorted(maps.Keys(standIns)) {
+		texts = append(texts, schema.TextValue(word))
+	}
 	numbers := []float64{0, 1.5, -7, math.Inf(1)}
 	for seed := range uint64(20) {
 		rng, counter, want := rand.New(rand.NewPCG(seed, 1)), rollup.NewCounter(results, layout), map[string]int64{}
 		add := func(rows []result, sign int64) {
 			counter.Add(batchOf(rows), sign)
 			for _, row := range rows {
-				if row[2].S == "Mr Secret" {
-					row[2].S = "word"
+				if standIn, isWord := standIns[row[2].S]; isWord {
+					row[2].S = standIn
 				}
 				want[describe(row[0], row[2], row[3])] += sign
 			}

@@ -69,15 +69,22 @@ func (t *tracer) carryLet(e expr.Expr, in *inputs, fallback expr.Expr) expr.Expr
 	return out
 }
 
-// markLost gives a computation the lostSign in the rows in which it reads a limit.
+// markLost gives a computation the lostSign in the rows in which it reads a limit or a word.
 func (t *tracer) markLost(e expr.Expr, in *inputs) expr.Expr {
 	signs := []expr.Expr{nullText()}
+	var digits []expr.Expr
 	for _, column := range expr.Columns(e) {
 		if c := in.companion(t, column); c != nil {
 			signs = append(signs, t.call("nullif", t.call("nullif", c, literal.Text("=")), literal.Text("")))
+			digits = append(digits, hasDigit(c))
 		}
 	}
-	return whole(t.call("if", t.call("is null", t.call("coalesce", signs...)), nullText(), lostSign()))
+
+	mark := t.call("if", t.call("is null", t.call("coalesce", signs...)), nullText(), lostSign())
+	if t.role == schema.TextRole && len(digits) > 0 {
+		mark = t.call("if", anyOf(digits), lostWordWithDigit(), mark)
+	}
+	return whole(mark)
 }
 
 func (t *tracer) carryCase(e *expr.Case, in *inputs, fallback expr.Expr) expr.Expr {

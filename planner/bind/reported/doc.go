@@ -14,6 +14,7 @@
 //	rounding.go   the sign of a limit that is rounded
 //	check.go      Check; warning.go has its messages
 //	judge.go      the probes of its doubts; relevance.go says when a limit can change an expression
+//	word.go       the words that can make a figure wrong
 //	common.go     the parts that a probe computes once
 //	label.go      Labels, which follows the unit of a value in the same way
 //	dropped.go    probes for the signs and words that a write would lose

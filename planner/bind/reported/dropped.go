@@ -45,8 +45,9 @@ func Find(n logical.Node, column int, role schema.Role, tables Tables) logical.N
 	return doubt.Any(rows)
 }
 
-// mergedMark stands for a sign or word that was left behind when duplicates were removed.
-const mergedMark = "\x1e"
+// mergedMark stands for a sign or word that was left behind when duplicates were removed. It has a digit because
+// the word may have had one.
+const mergedMark = "\x1e0"
 
 // FindMerged is Find for the signs or words that DISTINCT or UNION has left behind.
 func FindMerged(n logical.Node, column int, role schema.Role, tables Tables) logical.Node {

@@ -29,11 +29,17 @@ func (j judge) doubt(findings, ranked, unshown []finding) doubt.Doubt {
 func (j judge) test(findings, ranked, unshown []finding) doubt.Test {
 	t := j.scan.Table
 	base, _ := t.Base(t.Columns[j.column])
+	isReturned := func(f finding) bool { return f.part == j.part && f.at.node == nil }
+	onlyDigitsCount := j.role == schema.TextRole && !slices.ContainsFunc(findings, isReturned)
 	ways := doubt.Follow(j.root, j.tables.Budget(), func(n logical.Node) *doubt.Rows {
 		if !doubt.Shows(n, j.scan) {
 			return nil
 		}
-		return doubt.NewRows(t, doubt.Where(n, "is not null", j.column), []int{base})
+		rows := doubt.Where(n, "is not null", j.column)
+		if onlyDigitsCount {
+			rows = &logical.Filter{Input: rows, Cond: hasDigit(logical.ColumnRef(n, j.column))}
+		}
+		return doubt.NewRows(t, rows, []int{base})
 	})
 
 	sites := doubt.Deferred(func() doubt.Test { return j.sites(findings, ranked, unshown) })
@@ -60,7 +66,11 @@ func (j judge) sites(findings, ranked, unshown []finding) doubt.Test {
 		}
 	}
 	for _, places := range j.placesByNode(orders) {
-		sites = append(sites, j.displaces(places[0]))
+		if j.role == schema.TextRole { // an order is like any other comparison for a word
+			sites = append(sites, j.atNode(places)...)
+		} else {
+			sites = append(sites, j.displaces(places[0]))
+		}
 	}
 	return doubt.AnyOf(sites...)
 }
@@ -94,7 +104,7 @@ func (j judge) inOutput(columns [][]origin) doubt.Test {
 // displaces looks for a limit that an order by the value may have kept out of the answer.
 func (j judge) displaces(at *place) doubt.Test {
 	top, isTopN := at.node.(*logical.Sort)
-	if !isTopN || top.Offset > 0 || j.role != schema.ComparatorRole {
+	if !isTopN || top.Offset > 0 {
 		return doubt.Test{}
 	}
 	r := newRelevance(j.finding, top.Input, at.in, j.tables)

@@ -66,6 +66,14 @@ func (r *relevance) companion(value expr.Expr) expr.Expr {
 // isSet tests for a companion that makes a result other than a measurement.
 func (r *relevance) isSet(companion expr.Expr) expr.Expr { return r.isAmong(companion, true, "", "=") }
 
+// hasDigit is the function of that name, which a probe computes once for a column.
+func (r *relevance) hasDigit(word expr.Expr) expr.Expr {
+	if _, isColumn := word.(*expr.Column); isColumn {
+		return r.common.add(hasDigit(word))
+	}
+	return hasDigit(word)
+}
+
 // isAmong tests a companion against some texts, which are in order.
 func (r *relevance) isAmong(companion expr.Expr, negate bool, texts ...string) expr.Expr {
 	test := &expr.In{Operand: companion, Negate: negate}
@@ -111,6 +119,9 @@ func (r *relevance) ofNode(e expr.Expr, use Use) expr.Expr {
 	case *expr.Column:
 		if use == Deferred || use == counted && r.role == schema.ComparatorRole {
 			return nil
+		}
+		if r.role == schema.TextRole && use != Returned {
+			return r.hasDigit(r.companion(e))
 		}
 		return r.isSet(r.companion(e))
 	case *expr.Logic:

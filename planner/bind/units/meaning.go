@@ -133,7 +133,11 @@ func (c *checker) labelOf(label role) func(logical.Node, int) expr.Expr {
 			}
 			number := logical.ColumnRef(n, column)
 			if at := r.column(label); at >= 0 {
-				return only(call("is not null", number), orEmpty(asText(logical.ColumnRef(n, at))))
+				text := orEmpty(asText(logical.ColumnRef(n, at)))
+				if label == unit {
+					text = withCapitalLiter(text)
+				}
+				return only(call("is not null", number), text)
 			}
 			if label == test { // a column without tests is a test of its own
 				return only(call("is not null", number), literal.Text(number.Name))
@@ -172,6 +176,11 @@ func only(cond, text expr.Expr) expr.Expr {
 func asText(e expr.Expr) expr.Expr { return must(expr.NewCast(e, schema.TypeVarchar, false)) }
 
 func orEmpty(text expr.Expr) expr.Expr { return call("coalesce", text, literal.Text("")) }
+
+// withCapitalLiter makes mmol/l and mmol/L one unit.
+func withCapitalLiter(unit expr.Expr) expr.Expr {
+	return call("regexp_replace", unit, literal.Text(measure.SmallLiter), literal.Text("$1L"))
+}
 
 func call(name string, args ...expr.Expr) expr.Expr { return must(expr.NewCall(name, args...)) }
 

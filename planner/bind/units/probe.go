@@ -121,7 +121,7 @@ func (c *checker) testAll(root logical.Node, list []mixture) (_ doubt.Test, earl
 	}
 	return doubt.Together(ways, labels+1, func(facts logical.Node) logical.Node {
 		kinds := logical.Identity(&logical.Distinct{Input: facts})
-		kinds.Exprs[labels] = orEmpty(kinds.Exprs[labels])
+		kinds.Exprs[labels] = withCapitalLiter(orEmpty(kinds.Exprs[labels]))
 		return severalUnits(kinds, labels)
 	}), doubt.EndEarly(ways)
 }

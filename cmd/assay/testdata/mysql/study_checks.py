@@ -5,7 +5,7 @@ assert len(rows) == 60 and (rows.value >= 5.7).all() and first.taken.iloc[0].str
 assert query("SELECT DISTINCT HOUR(taken) AS hour FROM labs").hour.tolist() == [6]
 with warnings.catch_warnings(record=True) as raised:
     warnings.simplefilter("always")
-    query("SELECT patient FROM labs")
+    query("SELECT patient FROM labs WHERE patient LIKE 'P%'")
 assert any("masked-column" in str(warning.message) for warning in raised), raised
 
 try:

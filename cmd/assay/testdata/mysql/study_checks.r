@@ -2,7 +2,7 @@
 # This follows the manual's steps, in the same session.
 stopifnot(nrow(counts) == 3, all(counts$patients == 10), nrow(first) == 20, median(first$value) == 94.5)
 stopifnot(format(first$taken[1], "%H:%M") == "06:16", query("SELECT DISTINCT HOUR(taken) AS hour FROM labs")$hour == 6)
-stopifnot(grepl("masked-column", tryCatch(query("SELECT patient FROM labs"), warning = conditionMessage)))
+stopifnot(grepl("masked-column", tryCatch(query("SELECT patient FROM labs WHERE patient LIKE 'P%'"), warning = conditionMessage)))
 refusal <- tryCatch(query("SELECT AVG(value) FROM labs WHERE test = 'GLU'"), error = conditionMessage)
 stopifnot(grepl("mixed-units", refusal))
 

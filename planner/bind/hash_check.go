@@ -12,49 +12,82 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A view is bound for its reader. If the author wrote patient NOT IN (SELECT patient FROM optout), and the reader sees
-// hashes on one side only, nothing matches and those who opted out appear. Such a view is refused.
-
 // hashedColumn is the origin of a mask that gives hashes.
 type hashedColumn struct {
-	table *schema.Table
-	id    uint32
-	key   string // of Access.Hashes
+	table     *schema.Table
+	id        uint32
+	key       string // of Access.Hashes
+	inAllRows bool
 }
 
 // hashing describes a value. It is zero for clear data.
 type hashing struct {
 	key        string
-	unexpected string // the name of a column that the view's author sees otherwise
+	unexpected string // the name of a column that the author of the SQL may have taken for clear text
+	isWhole    bool   // the value is that column's hash and nothing else
 }
 
 // mixedKeys is the key of a value that is sometimes one kind of hash and sometimes not.
 const mixedKeys = "mixed"
 
+// anyKey is the key of a value that may be a hash of any kind, as in a copy that its reader has stored.
+const anyKey = "any"
+
 func (h hashing) with(other hashing) hashing {
-	if h.key != other.key {
+	switch {
+	case h.key == anyKey:
+		h.key = other.key
+	case h.key != other.key && other.key != anyKey:
 		h.key = mixedKeys
 	}
+	h.isWhole = h.isWhole && other.isWhole
 	h.unexpected = cmp.Or(h.unexpected, other.unexpected)
 	return h
 }
 
-type hashChecker struct {
-	masks  map[expr.Expr]hashedColumn
-	author Policy
-	err    error
+// derived describes a text that is computed from a value.
+func (h hashing) derived() hashing {
+	h.isWhole = false
+	return h
 }
 
-func checkHashes(n logical.Node, masks map[expr.Expr]hashedColumn, author Policy) error {
-	c := &hashChecker{masks: masks, author: author}
-	if len(masks) > 0 {
-		c.visit(n)
+// hashChecker finds where a plan compares hashes with values that they cannot equal.
+type hashChecker struct {
+	masks map[expr.Expr]hashedColumn
+
+	isUnexpected func(hashedColumn) bool
+	// opaque, unless nil, describes the columns of a node that is not to be examined. It returns nil for other nodes.
+	opaque func(logical.Node) []hashing
+
+	mismatched []string // the unexpected columns that are compared with clear text or with other hashes
+	neverEqual string   // one whose whole hash is equated with a constant that is no hash
+}
+
+// checkViewHashes checks a view, which is bound for its reader. If the author wrote patient NOT IN (SELECT patient FROM
+// optout), and the reader sees hashes on one side only, nothing matches and those who opted out appear.
+func checkViewHashes(n logical.Node, masks map[expr.Expr]hashedColumn, author Policy) error {
+	if len(masks) == 0 {
+		return nil
 	}
-	return c.err
+	c := &hashChecker{masks: masks}
+	c.isUnexpected = func(m hashedColumn) bool { return author.Access(m.table).Hashes[m.id] != m.key }
+	c.visit(n)
+	if len(c.mismatched) == 0 {
+		return nil
+	}
+	return errs.New(errs.Denied, errcode.HashCompared, "it would compare your hashes of column %q with clear text",
+		c.mismatched[len(c.mismatched)-1]).
+		WithHint("ask its author for a view with SQL SECURITY DEFINER, or for a row policy with a list")
 }
 
 // visit checks a plan and describes its columns.
 func (c *hashChecker) visit(n logical.Node) []hashing {
+	if c.opaque != nil {
+		if columns := c.opaque(n); columns != nil {
+			return columns
+		}
+	}
+
 	var in []hashing
 	for _, input := range n.Inputs() {
 		in = append(in, c.visit(input)...)
@@ -72,7 +105,7 @@ func (c *hashChecker) visit(n logical.Node) []hashing {
 		hashed := slices.IndexFunc(in[:first], func(h hashing) bool { return h.key != "" })
 		for i, f := range n.Fields()[:n.Generated()] {
 			if hashed >= 0 && f.Type.IsText() { // a part of a hash is no clear text
-				out[i] = in[hashed]
+				out[i] = in[hashed].derived()
 			}
 		}
 	case *logical.Union:
@@ -109,15 +142,15 @@ func (c *hashChecker) describeCall(result schema.Type, args []expr.Expr, in []ha
 	if !result.IsText() || len(args) == 0 {
 		return hashing{}
 	}
-	return c.describe(args[0], in)
+	return c.describe(args[0], in).derived()
 }
 
 func (c *hashChecker) describe(e expr.Expr, in []hashing) hashing {
 	if m, ok := c.masks[e]; ok {
-		if c.author.Access(m.table).Hashes[m.id] == m.key {
+		if !c.isUnexpected(m) {
 			return hashing{key: m.key}
 		}
-		return hashing{m.key, logical.ColumnField(m.table, m.id).Name}
+		return hashing{m.key, logical.ColumnField(m.table, m.id).Name, true}
 	}
 	if column, ok := e.(*expr.Column); ok {
 		return in[column.Index]
@@ -128,8 +161,11 @@ func (c *hashChecker) describe(e expr.Expr, in []hashing) hashing {
 	}
 
 	h := c.merge(e.Args(), in)
-	if _, cast := e.(*expr.Cast); cast || e.Type().IsText() {
+	if isConversion(e) {
 		return h
+	}
+	if e.Type().IsText() {
+		return h.derived()
 	}
 
 	var constants []schema.Value
@@ -143,6 +179,9 @@ func (c *hashChecker) describe(e expr.Expr, in []hashing) hashing {
 	}
 	if h.unexpected != "" && slices.ContainsFunc(constants, isClearValue) {
 		h.key = mixedKeys
+		if h.isWhole && testsEquality(e) {
+			c.neverEqual = h.unexpected
+		}
 	}
 	if call, ok := e.(*expr.Call); !ok || len(call.Operands) > 1 {
 		c.compare(h)
@@ -166,6 +205,19 @@ func (c *hashChecker) merge(operands []expr.Expr, in []hashing) (all hashing) {
 	return all
 }
 
+// isConversion also recognizes the implicit casts of a text that is used as a number.
+func isConversion(e expr.Expr) bool {
+	call, isCall := e.(*expr.Call)
+	_, isCast := e.(*expr.Cast)
+	return isCast || isCall && (call.Name == "as_double" || call.Name == "as_integer")
+}
+
+func testsEquality(e expr.Expr) bool {
+	call, isCall := e.(*expr.Call)
+	_, isList := e.(*expr.In)
+	return isList || isCall && slices.Contains([]string{"=", "<>", "<=>"}, call.Name)
+}
+
 func isClearValue(v schema.Value) bool {
 	isHash := len(v.S) == 32 && strings.Trim(v.S, "0123456789abcdef") == ""
 	return !v.Null && !isHash && (!v.Type.IsText() || v.S != "")
@@ -173,9 +225,7 @@ func isClearValue(v schema.Value) bool {
 
 func (c *hashChecker) compare(h hashing) {
 	if h.key == mixedKeys && h.unexpected != "" {
-		c.err = errs.New(errs.Denied, errcode.HashCompared, "it would compare your hashes of column %q with clear text",
-			h.unexpected).
-			WithHint("ask its author for a view with SQL SECURITY DEFINER, or for a row policy with a list")
+		c.mismatched = append(c.mismatched, h.unexpected)
 	}
 }
 

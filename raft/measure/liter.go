@@ -1,0 +1,5 @@
+package measure
+
+// SmallLiter is a regular expression for a liter that is written l, with or without a prefix, as in mmol/l, mg/dl and
+// fl. Its group is the text before the l. UCUM allows both l and L; elsewhere case matters, as between mU and MU.
+const SmallLiter = `((?:^|\PL)(?:mc|[dcmuµμnpf])?)l\b`

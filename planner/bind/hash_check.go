@@ -125,9 +125,13 @@ func (c *hashChecker) visit(n logical.Node) []hashing {
 		}
 	case *logical.Window:
 		copy(out, in)
+		fields, columns := n.Fields(), logical.Identity(n.Input).Exprs
 		for i, call := range n.Calls {
-			args := logical.SelectColumns(n.Input, call.Args).Exprs
-			out[len(in)+i] = c.describeCall(n.Fields()[len(in)+i].Type, args, in)
+			var args []expr.Expr
+			for _, at := range call.Args {
+				args = append(args, columns[at])
+			}
+			out[len(in)+i] = c.describeCall(fields[len(in)+i].Type, args, in)
 		}
 	default:
 		copy(out, in)

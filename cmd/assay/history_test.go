@@ -135,14 +135,17 @@ func (h *labHistory) upload(f *labFile, parameters string) exchange {
 // accept uploads a file of which exactly f.rows must be accepted, and returns the delivery.
 func (h *labHistory) accept(f *labFile, parameters string) string {
 	var receipt struct {
-		ID       string `json:"delivery_id"`
-		Accepted int
+		ID        string `json:"delivery_id"`
+		Accepted  int
+		NeedsMode bool `json:"needs_mode"`
 	}
 	got := h.upload(f, parameters)
 	if json.Unmarshal([]byte(got.Body), &receipt) != nil || receipt.Accepted != len(f.rows) {
 		h.t.Fatalf("%d of %d rows were accepted: %d %.900s", receipt.Accepted, len(f.rows), got.Status, got.Body)
 	}
-	if got.Status == http.StatusAccepted { // the months differ in size at random
+	if receipt.NeedsMode { // each file has other results, and is meant to take the month's place
+		h.must("POST /v1/deliveries/" + receipt.ID + "/approve?mode=replace")
+	} else if got.Status == http.StatusAccepted { // the months differ in size at random
 		h.must("POST /v1/deliveries/" + receipt.ID + "/approve")
 	}
 	return receipt.ID

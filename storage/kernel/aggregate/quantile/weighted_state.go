@@ -76,7 +76,8 @@ func countOf(weights *batch.Vector, row int) (int64, error) {
 
 	switch {
 	case weight < 1 || math.IsNaN(weight):
-		e := errs.New(errs.Meaning, "out-of-range", "the weights of a percentile must be at least 1")
+		e := errs.New(errs.Meaning, "out-of-range",
+			"the weights of APPROX_PERCENTILE and PERCENTILE_DISC must be at least 1")
 		e.MySQL = 1690
 		return 0, e.WithHint("write APPROX_PERCENTILE(x, 1000 * weight, 0.5) FILTER (WHERE weight > 0): " +
 			"a common factor changes nothing, and there is no argument for the accuracy")

@@ -193,13 +193,16 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 }
 
 // mendsIdentifiers reports whether the file is the corrected version of a held one whose results cannot be recognized,
-// because their patients, tests or times are at fault. Only the number of rows can tell.
+// because their patients, tests or times are at fault. It must have the same values, since the month's second
+// part may well have as many rows.
 func (c *conversion) mendsIdentifiers(ctx context.Context, held *catalog.Delivery, r *Receipt) bool {
-	if check.LosesMany(max(held.Accepted-r.Accepted, r.Accepted-held.Accepted), held.Accepted) {
+	at := c.target.Table.ColumnByID(c.measured.Value)
+	if at < 0 || held.Accepted != r.Accepted {
 		return false
 	}
 	before, err := c.ld.writer.Receipts().Decode(ctx, held)
-	return err == nil && slices.ContainsFunc(before.Findings, func(f finding.Finding) bool {
+	hasSameValues := err == nil && at < len(before.Columns) && before.Columns[at].Hash == r.Columns[at].Hash
+	return hasSameValues && slices.ContainsFunc(before.Findings, func(f finding.Finding) bool {
 		return f.Kind == finding.ExchangedIdentifiers || f.Kind == finding.DamagedIdentifiers ||
 			f.Kind == finding.MissingIdentifiers || f.Kind == finding.MisreadDate
 	})

@@ -337,3 +337,16 @@ func TestABareIDIsOfferedAsThePatient(t *testing.T) {
 		t.Errorf("the test is %q, and the questions are %+v", b.Measure.Test, b.Questions)
 	}
 }
+
+func TestASecondPartSparesAFirstOneWithFaultyPatients(t *testing.T) {
+	t.Parallel()
+	const header = "Patient ID,Collected,Analyte,Result,Units"
+	p := setUp(t, month(1))
+	p.loads(further(1, header, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L"), january)
+	first := ingesttest.Must(p.try(further(2, header, "%[1]s.0,%[2]s,%[3]s,%[4]s,mmol/L"), "source=B&"+february))
+	second := strings.NewReplacer("\n730", "\n731", ",K,4.1,", ",K,4.0,", ",K,4.2,", ",K,4.3,")
+	p.loads(second.Replace(further(2, header, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L")), february)
+
+	ingesttest.Must(p.Approve(t.Context(), first.DeliveryID, "steward", txn.Choices{}))
+	p.wantRows("results", ",2025-02-", 2*56)
+}

@@ -105,6 +105,10 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 		return nil, err
 	}
 
+	if err := CheckAccepted(needs.Accept); err != nil {
+		return nil, err
+	}
+
 	s.needs, s.options = needs, options
 	s.warn(needs.Warnings)
 	if err := s.pinSnapshot(); err != nil {

@@ -12,18 +12,19 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/steps"
 )
 
-// A probe may always read cheapProbeBytes, and beyond that twice what its query does. A doubt that would cost more, or
-// comes after maxProbes, is taken to hold.
+// The probe of a warning may always read cheapProbeBytes, and beyond that twice what its query does. A doubt that would
+// cost more, or comes after maxProbes, is taken to hold. The probes of a refusal have no such limits.
 const (
 	cheapProbeBytes = 64 << 20
 	maxProbes       = 96
 )
 
-// probeSteps is the part of the planning budget that building and planning the probes of a statement may take. A doubt
+// probeSteps is the part of the planning budget that building and planning the probes of warnings may take. A doubt
 // that would need more is taken to hold as well.
 const probeSteps = steps.Limit / 6
 
@@ -32,8 +33,6 @@ func (s *execution) probingBinder() *bind.Binder {
 	b := s.executingBinder()
 	if !b.PlanOnly {
 		b.OnRefusal = func(d doubt.Doubt) { s.doubts = append(s.doubts, d) }
-	}
-	if s.footprint.Kind != "refresh view" {
 		b.OnDoubt = b.OnRefusal
 	}
 	return b
@@ -42,8 +41,9 @@ func (s *execution) probingBinder() *bind.Binder {
 // resolveDoubts turns those that hold for the rows of a plan into warnings, or into a refusal.
 func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 	doubts, read := s.doubts, &s.footprint.read
-	if s.doubts = nil; len(doubts) == 0 {
-		return nil
+	s.doubts, s.footprint.empty = nil, returnsNoRows(plan.Logical)
+	if len(doubts) == 0 {
+		return s.refuseDoubtful()
 	}
 	affordable := s.affords(plan)
 	if affordable && s.release == nil {
@@ -58,6 +58,13 @@ func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 	if read.verdicts == nil {
 		read.verdicts = map[string]bool{}
 	}
+	if affordable {
+		var err error
+		if doubts, err = s.judgeFigures(b, doubts); err != nil {
+			return err
+		}
+	}
+
 	lastStep := s.env.Steps.Used() + probeSteps
 	for _, d := range doubts {
 		if d.Refusal == nil {
@@ -76,8 +83,37 @@ func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 	if !affordable { // the budget refuses the statement, and no doubt has been examined
 		return nil
 	}
-	s.footprint.empty = returnsNoRows(plan.Logical)
 	return s.refuseDoubtful()
+}
+
+// judgeFigures refuses the statement if the doubt about one of its figures holds. It returns the doubts that can only
+// warn. A refusal must not rest on a probe that was skipped, so these get a budget of their own and run to their end.
+func (s *execution) judgeFigures(b *bind.Binder, doubts []doubt.Doubt) (rest []doubt.Doubt, err error) {
+	defer s.env.Steps.BeginApart().End(&err)
+	finds := func(probe logical.Node) (found bool) {
+		if err == nil {
+			found, err = s.runProbe(b, probe, unlimited)
+		}
+		return found
+	}
+
+	var found Doubts
+	for _, d := range doubts {
+		if d.Figure == nil || !s.mayRefuse(d.Code) {
+			rest = append(rest, d)
+			continue
+		}
+		switch d.Test = d.Test.Built(); {
+		case d.Minor && slices.Contains(found.accepts, d.Code):
+		case d.Test.Always(): // no probe can tell
+			rest = append(rest, d)
+		case d.Test.Holds(finds):
+			s.addFinding(b, &found, d)
+		default:
+			s.footprint.read.verdicts[d.Message] = false
+		}
+	}
+	return rest, cmp.Or(err, s.refuse(&found))
 }
 
 func (s *execution) releasePermit() {
@@ -121,31 +157,36 @@ func (s *execution) mayFind(b *bind.Binder, tree logical.Node, budget int64) boo
 	if s.probes++; s.probes > maxProbes {
 		return true
 	}
-	found, ran := s.runProbe(b, tree, budget)
-	return found || !ran
+	found, err := s.runProbe(b, tree, budget)
+	return found || err != nil
 }
 
 var errProbeTooCostly = errors.New("the probe would read too much")
 
+// unlimited is the budget of a probe that runs even if it reads more than the statement itself may.
+const unlimited = -1
+
 // runProbe leaves no trace in the statement's warnings, figures or audit entry, and is not charged. A probe whose
 // outcome is remembered needs no physical plan, and so no walk over the catalog.
-func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (found, ran bool) {
+func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (found bool, err error) {
 	probe, read := s.untraced(), &s.footprint.read
 	probe.rollupUse = rollupsForProbes
-	tree, err := probe.applyRules(b, tree)
-	if err != nil {
-		return false, false
+	if tree, err = probe.applyRules(b, tree); err != nil {
+		return false, err
+	}
+	isTooCostly := func(plan *physical.Plan) bool {
+		return budget != unlimited && (plan.Bytes > budget || !s.affords(plan))
 	}
 
 	run := func(tree logical.Node) (bool, error) {
 		plan, err := probe.planPhysical(tree)
-		if err == nil && plan.Bytes > budget && len(plan.Indexed) > 0 {
+		if err == nil && isTooCostly(plan) && len(plan.Indexed) > 0 {
 			plan, err = plan.FromSegments() // whose estimate is finer
 		}
 		if err != nil {
 			return false, err
 		}
-		if plan.Bytes > budget || !s.affords(plan) {
+		if isTooCostly(plan) {
 			return false, errProbeTooCostly
 		}
 		return s.findsRow(plan)
@@ -157,14 +198,14 @@ func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (f
 		found, err = s.probed.Run(tree, versions, run)
 	}
 	if errors.Is(err, errProbeTooCostly) {
-		return false, false
+		return false, err
 	}
 
 	for _, scan := range probe.footprint.read.scans[len(read.scans):] { // a cached verdict rests on them
 		scan.probe = true
 		read.scans = append(read.scans, scan)
 	}
-	return found, err == nil
+	return found, err
 }
 
 // untraced returns a copy of the statement, whose plans leave no trace in it.
@@ -194,7 +235,18 @@ func (s *execution) versionOfTable(scan *logical.Scan) string {
 		physical.LastChange(scan, snap, f.zone))
 }
 
+var errRowFound = errors.New("the probe has found a row")
+
 func (s *execution) findsRow(plan *physical.Plan) (bool, error) {
+	err := s.readProbe(plan, func(*batch.Batch) error { return errRowFound })
+	if errors.Is(err, errRowFound) {
+		return true, nil
+	}
+	return false, err
+}
+
+// readProbe passes each batch that has rows to yield, until that fails.
+func (s *execution) readProbe(plan *physical.Plan, yield func(*batch.Batch) error) error {
 	ctx := expr.WithWarnings(s.ctx, &expr.Warnings{})
 	stream, err := withRowsAsFallback(plan, func(plan *physical.Plan) (operator.Stream, error) {
 		stream, err := s.runReusing(ctx, plan.Plan)
@@ -204,12 +256,16 @@ func (s *execution) findsRow(plan *physical.Plan) (bool, error) {
 		return s.tracker.Follow(stream, plan.Plan), nil
 	})
 	if err != nil {
-		return false, err
+		return err
 	}
 	defer stream.Close() //nolint:errcheck // the outcome is known
 	for {
-		if rows, err := stream.Next(ctx); rows == nil || rows.NumSelected() > 0 {
-			return rows != nil, err
+		rows, err := stream.Next(ctx)
+		if rows != nil && rows.NumSelected() > 0 {
+			err = yield(rows)
+		}
+		if rows == nil || err != nil {
+			return err
 		}
 	}
 }

@@ -64,8 +64,9 @@ type execution struct {
 	trail     *trail      // nil if nothing is logged
 	auditView *audit.View // set once assay.audit is read
 
-	doubts []doubt.Doubt // that wait for the next plan
-	probes int           // run so far
+	doubts     []doubt.Doubt // that wait for the next plan
+	probes     int           // run so far for warnings
+	isProposal bool          // it only tries the correction of a refused statement
 
 	resultKey *resultcache.Key // nil if the statement bypasses the result cache
 

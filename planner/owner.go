@@ -21,13 +21,14 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	}
 	defer func(was execution) {
 		s.ctx, s.req, s.env = was.ctx, was.req, was.env
-		s.session, s.overridden = was.session, was.overridden
+		s.session, s.overridden, s.needs = was.session, was.overridden, was.needs
 	}(*s)
 
 	req := *s.req
 	req.SQL, req.Params = text, nil
 	req.Zone, req.Database = def.Zone, def.Database
 	req.CompleteOnly = false
+	req.Accept, s.needs.Accept = "", sqlparse.AcceptedIn(def.Query)
 	s.env = &expr.Env{Zone: zone, Now: s.env.Now, Warnings: s.env.Warnings, Steps: s.env.Steps}
 	if !actsForOwner(caller, t) {
 		req.MaxBytes = 0                  // trying limits would measure the owner's tables

@@ -33,7 +33,8 @@ func (s *execution) planQuery(q sqlparse.Query) (_ *physical.Plan, err error) {
 	if s.footprint.hidesRows || s.req.Caller != nil {
 		tree = withFixedOrder(tree)
 	}
-	return s.planTree(b, tree)
+	plan, err := s.planTree(b, tree)
+	return plan, s.withCorrection(err, q)
 }
 
 // bindQuery binds a query and raises its warnings. Whatever depends on the catalog but not on the rows that are read

@@ -92,7 +92,9 @@ func (s *execution) prepareCreateRelease(r *release.Run) (err error) {
 		return err
 	}
 	r.Query = n.Query
-	r.State.Definition = summary.Definition{Query: n.Text, Zone: s.req.Zone, Database: s.req.CurrentDatabase()}
+	r.State.Definition = summary.Definition{
+		Query: sqlparse.WithAccepted(n.Text, s.acceptedCodes()), Zone: s.req.Zone, Database: s.req.CurrentDatabase(),
+	}
 	s.recordStudy(&r.Table, r.State.Definition, false)
 	s.warnOfSessionCollation() // a release cannot group under one
 	r.State.Rule = cmp.Or(n.Rule, release.DefaultRule)

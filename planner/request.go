@@ -41,10 +41,11 @@ type Request struct {
 	DespiteRules bool
 	// CompleteOnly keeps just the sources that delivered throughout the periods that a query covers.
 	CompleteOnly bool
-	// HidesWarnings says that the client shows no warnings. If the caller's warnings are strict, an answer that is
-	// doubtful is then refused, unless Accept or the session names the code of its warning.
+	// HidesWarnings says that the client shows no warnings. If the caller's warnings are strict, a cell without its
+	// unit or sign is then refused like a doubtful figure.
 	HidesWarnings bool
-	Accept        string // codes, separated by commas
+	// Accept has the codes of the doubts that are only warnings, separated by commas. The session and the text add theirs.
+	Accept string
 	// Deferred postpones the queue, the budget's reservation and the run until the first Next, for a caller that may
 	// have the rows of this Result.Version already.
 	Deferred bool

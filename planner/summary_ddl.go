@@ -47,8 +47,8 @@ func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
 
 		r := &materialize.Refresh{Table: t, Query: n.Query, Defines: true}
 		r.Before.Definition = summary.Definition{
-			Query: sqlparse.WithCollation(n.Text, s.caselessDefault()), Columns: n.Columns, Zone: s.req.Zone,
-			Database: s.req.CurrentDatabase(),
+			Query:   sqlparse.WithAccepted(sqlparse.WithCollation(n.Text, s.caselessDefault()), s.acceptedCodes()),
+			Columns: n.Columns, Zone: s.req.Zone, Database: s.req.CurrentDatabase(),
 		}
 		s.recordStudy(&r.Table, r.Before.Definition, t.Version > 0)
 		return s.runRefresh(r, s.req.SQL)

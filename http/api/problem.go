@@ -21,7 +21,18 @@ type Problem struct {
 	Estimate    *errs.Estimate `json:"estimate,omitempty"` // set for scan-limit-exceeded
 	Quota       *Quota         `json:"quota,omitempty"`    // set for quota-exceeded
 
+	// For doubtful-answer: the warnings that accepting it would give, and a statement that is not refused.
+	Doubts       []Doubt `json:"doubts,omitempty"`
+	CorrectedSQL string  `json:"corrected_sql,omitempty"`
+
 	*FormResult // set if a multi-file form failed
+}
+
+// Doubt is a reason why a figure may be wrong. Its code is what accept= takes.
+type Doubt struct {
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	Found   string `json:"found,omitempty"` // the tests and their counts, if the caller may learn them
 }
 
 // ErrorDocs returns the path at which a server explains an error code.

@@ -74,6 +74,15 @@ func (t companionTables) ValueOfUnit(scan *logical.Scan, column int) int {
 	return -1
 }
 
+func (t companionTables) TestOf(scan *logical.Scan, value int) int {
+	for _, r := range t.totals.units[scan.Table].Results {
+		if r.Value == value {
+			return r.Test
+		}
+	}
+	return -1
+}
+
 // resolveCompanions completes a plan that is about to leave the binder, and warns of numbers used on their own.
 func (st *statement) resolveCompanions(n logical.Node, output reported.Use) (_ logical.Node, err error) {
 	if n, err = st.checkUses(n, output); err != nil {
@@ -146,12 +155,22 @@ func (st *statement) raise(doubts []doubt.Doubt) {
 			}
 			continue
 		}
-		d.Test = d.Test.Map(func(probe logical.Node) logical.Node {
-			logical.ChargePlan(st.env.Budget(), probe)
-			return st.quotients.Lower(reported.Strip(probe))
-		})
+		d.Test = d.Test.Map(st.lowerProbe)
+		if d.Figure != nil {
+			tally := d.Figure.Tally
+			d.Figure.Tally = func() logical.Node { return st.lowerProbe(tally()) }
+		}
 		st.onDoubt(d)
 	}
+}
+
+// lowerProbe removes what only the binder knows from a probe, which may be nil.
+func (st *statement) lowerProbe(probe logical.Node) logical.Node {
+	if probe == nil {
+		return nil
+	}
+	logical.ChargePlan(st.env.Budget(), probe)
+	return st.quotients.Lower(reported.Strip(probe))
 }
 
 // companionOf returns the comparator or text of a value. That of an outer query's value is looked up in that query and

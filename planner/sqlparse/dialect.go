@@ -65,7 +65,26 @@ func WithDialect(text string, d Dialect) string {
 // WithoutDialect is the inverse of WithDialect.
 func WithoutDialect(text string) string {
 	o, rest := directivesOf(text)
-	return WithCollation(rest, o.Collation)
+	return WithAccepted(WithCollation(rest, o.Collation), SplitCodes(o.Accept))
+}
+
+// SplitCodes reads a list of the codes of warnings, which commas or spaces separate.
+func SplitCodes(list string) []string {
+	return strings.Fields(strings.ToLower(strings.ReplaceAll(list, ",", " ")))
+}
+
+// AcceptedIn returns the codes of the doubts that a text of WithAccepted accepts, separated by commas.
+func AcceptedIn(text string) string {
+	o, _ := directivesOf(text)
+	return o.Accept
+}
+
+// WithAccepted returns a text that goes on accepting some doubts when it is stored.
+func WithAccepted(text string, codes []string) string {
+	if len(codes) == 0 {
+		return text
+	}
+	return lex.AcceptDirective(strings.Join(codes, ",")) + text
 }
 
 // WithCollation is WithDialect for the default collation of a materialized view. name may be empty.

@@ -19,7 +19,8 @@ type Needs struct {
 	Aliases   []string
 	Warnings  []Warning // to be returned with the result
 	Overrides []Override
-	NoCache   bool // SQL_NO_CACHE
+	NoCache   bool   // SQL_NO_CACHE
+	Accept    string // the codes of the doubts that its directives accept, separated by commas
 
 	dashes       []Pos
 	placeholders []int
@@ -27,6 +28,7 @@ type Needs struct {
 
 func needsOf(s *lex.Source) Needs {
 	n := Needs{Params: len(s.Placeholders), placeholders: slices.Clone(s.Placeholders), Overrides: hintedOverrides(s)}
+	n.Accept = s.Options.Accept
 	for _, t := range s.Tokens {
 		n.NoCache = n.NoCache || t.Type == vt.SQL_NO_CACHE
 		if t.Type == vt.VALUE_ARG && s.Text[t.Start] == ':' {

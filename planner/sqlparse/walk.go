@@ -1,6 +1,9 @@
 package sqlparse
 
-import "slices"
+import (
+	"reflect"
+	"slices"
+)
 
 // Rewrite returns a copy of e with f applied to every node, bottom-up. It enters neither subqueries nor OVER clauses.
 // Inner nodes are copied before f sees them, so f may modify them.
@@ -59,4 +62,29 @@ func References(e Expr) (columns []*Column, subqueries bool) {
 		return x
 	})
 	return columns, subqueries
+}
+
+// Inspect calls visit with each node at or below part, which is a node or a list of them. It skips what is below a
+// node for which visit returns false.
+func Inspect(part any, visit func(node any) bool) { inspect(reflect.ValueOf(part), visit) }
+
+func inspect(v reflect.Value, visit func(node any) bool) {
+	switch v.Kind() {
+	case reflect.Interface:
+		inspect(v.Elem(), visit)
+	case reflect.Pointer:
+		if !v.IsNil() && visit(v.Interface()) {
+			inspect(v.Elem(), visit)
+		}
+	case reflect.Slice:
+		for i := range v.Len() {
+			inspect(v.Index(i), visit)
+		}
+	case reflect.Struct:
+		for field, value := range v.Fields() {
+			if field.IsExported() {
+				inspect(value, visit)
+			}
+		}
+	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/errs"
@@ -105,7 +106,9 @@ func Classify(err error) error {
 func From(err error) api.Problem {
 	err = Classify(err)
 	p := describe(err)
-	p.Hint = cmp.Or(p.Hint, remedy.For(p.Code), remedy.For(mappingOf(errs.KindOf(err)).code))
+	if p.CorrectedSQL == "" { // otherwise the message must end with it
+		p.Hint = cmp.Or(p.Hint, remedy.For(p.Code), remedy.For(mappingOf(errs.KindOf(err)).code))
+	}
 	p.Docs = api.ErrorDocs(p.Code)
 	return p
 }
@@ -127,6 +130,13 @@ func describe(err error) api.Problem {
 	p.Estimate = e.Estimate
 	if e.Code != "" {
 		p.Code = e.Code
+	}
+
+	if d, ok := errors.AsType[*planner.Doubts](err); ok {
+		p.CorrectedSQL = d.Corrected
+		for i, w := range d.Warnings {
+			p.Doubts = append(p.Doubts, api.Doubt{Code: w.Code, Message: w.Message, Found: d.Facts[i]})
+		}
 	}
 
 	if q, ok := errors.AsType[*quota.Exceeded](err); ok {

@@ -1,4 +1,4 @@
-// Package doubt decides whether a warning concerns an answer.
+// Package doubt decides whether a warning or a refusal concerns an answer.
 //
 // The binder can tell that AVG(value) would take a limit for a measurement, but not whether the rows of this query have
 // any. So it raises a [Doubt] with probes: small plans that look for such a row among those that can reach the answer.
@@ -13,6 +13,9 @@
 // If it finds something, each [Site] that uses the value is judged by its own rows: each aggregate, each comparison and
 // the answer itself. Under a LIMIT that may end the query early, only the sites are judged. A [Test] combines the
 // probes, and package planner runs them.
+//
+// A doubt with a [Figure] concerns a computed figure, and is a refusal. Any other concerns cells that are returned as
+// they are stored, and is a warning.
 //
 // Probes are built only when they are about to run ([Deferred]), and charge the statement's budget of steps.
 //

@@ -14,6 +14,8 @@ type Doubt struct {
 	Test          Test
 	// Minor means that the warning adds nothing to an earlier one with its code, and is not given without its test.
 	Minor bool
+	// Figure, if set, turns the warning into a refusal, unless the reader has accepted its code.
+	Figure *Figure
 	// Refusal, if set, takes the place of the warning. Its test is one probe, which must not find too much.
 	Refusal error
 }
@@ -22,9 +24,6 @@ type Doubt struct {
 func Each(ways []*Rows, ask func(logical.Node) logical.Node) Test {
 	var parts []Test
 	for _, r := range ways {
-		if r.Hidden {
-			return Test{}
-		}
 		parts = append(parts, Finds(ask(r.narrowest)))
 	}
 	return AnyOf(parts...)
@@ -34,9 +33,6 @@ func Each(ways []*Rows, ask func(logical.Node) logical.Node) Test {
 func Together(ways []*Rows, carried int, ask func(logical.Node) logical.Node) Test {
 	var branches []logical.Node
 	for _, r := range ways {
-		if r.Hidden {
-			return Test{}
-		}
 		branches = append(branches, lastColumns(r.narrowest, carried))
 	}
 	switch len(branches) {
@@ -82,7 +78,7 @@ func MoreThan(rows int64, n logical.Node) logical.Node {
 	return Any(Where(countRows(n), ">", 0, integer(rows)))
 }
 
-func countRows(n logical.Node) logical.Node {
+func countRows(n logical.Node) *logical.Aggregate {
 	count, err := logical.CountCall()
 	if err != nil {
 		panic("BUG: COUNT(*) does not resolve")

@@ -20,8 +20,9 @@ const (
 
 // Rows are the doubtful rows on their way up a plan.
 type Rows struct {
-	Used   bool // a condition, an aggregate or a top N has read the doubted value
-	Hidden bool // a probe would tell of rows that a view with its owner's rights does not show
+	Used     bool // a condition, an aggregate or a top N has read the doubted value
+	Hidden   bool // a view with its owner's rights does not show all of them as they are
+	borrowed bool // they have passed such a view
 
 	table  *schema.Table
 	budget *steps.Budget
@@ -124,6 +125,10 @@ func (r *Rows) pass(n logical.Node, side int) {
 		r.Hidden = r.Hidden || r.inexact || r.frozen || !slices.Contains(r.trust, doubted)
 		r.plan = &logical.Barrier{Input: r.plan, View: n.View}
 		r.narrow()
+
+		// With conditions of their own, readers could ask about each hidden row. They learn only whether the view as a
+		// whole has a doubtful one.
+		r.frozen, r.borrowed = r.frozen || r.Hidden, r.borrowed || n.View != ""
 	case *logical.Sort:
 		if n.Count >= 0 || n.Offset > 0 {
 			r.frozen, r.Used = true, r.Used || len(n.Keys) > 0 && r.trust[n.Keys[0].Column] == doubted

@@ -45,6 +45,14 @@ type finding struct {
 	use  Use
 	name string // of the value where it is used
 	at   *place
+
+	isNumber bool // it is an output column of that type
+}
+
+// isFigure reports whether a limit or word can make a computed figure wrong. A cell that leaves without its sign or
+// word is as it is stored, but a number that was computed from a limit has no sign that could be shown.
+func (f finding) isFigure() bool {
+	return f.use < Returned || f.computed && f.isNumber && f.role == schema.ComparatorRole
 }
 
 // place is an expression in a plan.
@@ -75,6 +83,7 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 		for _, o := range origins {
 			if o.base {
 				c.record(o, output, outputName(n, i))
+				c.findings[len(c.findings)-1].isNumber = n.Fields()[i].Type.IsNumeric()
 			} else {
 				delivered[o.part] = true
 			}
@@ -92,20 +101,38 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 		unshown[i].name, _ = schema.SplitCompanionName(f.scan.Table.Columns[f.column].Name)
 	}
 
+	var figures, cells []finding
+	for _, f := range findings {
+		if f.isFigure() {
+			figures = append(figures, f)
+		} else {
+			cells = append(cells, f)
+		}
+	}
+	rankedWords := slices.DeleteFunc(c.ranked, func(f finding) bool { return f.role != schema.TextRole })
+
 	var out []doubt.Doubt
-	for _, f := range slices.Concat(findings, unshown) {
-		if c.handled[f.part] {
-			continue
+	raised := map[part]bool{}
+	for _, f := range slices.Concat(figures, unshown) {
+		if !c.handled[f.part] && !raised[f.part] && tables.MayHold(f.scan, f.column) {
+			j := judge{f, n, tables}
+			d := j.doubt(figures, unshown, unshown)
+			d.Figure, raised[f.part] = j.figure(), true
+			out = append(out, d)
+		}
+	}
+	for _, f := range cells {
+		if !c.handled[f.part] && len(out) < maxDoubts && tables.MayHold(f.scan, f.column) {
+			d := judge{f, n, tables}.doubt(cells, rankedWords, nil)
+			d.Minor = raised[f.part]
+			out = append(out, d)
 		}
 		c.handled[f.part] = true // one warning is enough
-		if len(out) < maxDoubts && tables.MayHold(f.scan, f.column) {
-			out = append(out, judge{f, n, tables}.doubt(findings, c.ranked, unshown))
-		}
 	}
 	return out
 }
 
-// maxDoubts bounds the work for SUMMARIZE of a wide table.
+// maxDoubts bounds the work for the warnings about the cells of a wide table.
 const maxDoubts = 24
 
 // visit records the uses within a plan, and returns the origins of each output column. The caller may append to
@@ -305,7 +332,7 @@ func (c *checker) record(o origin, use Use, name string) {
 	if o.computed || !isPlainName(name) {
 		name, _ = schema.SplitCompanionName(o.scan.Table.Columns[o.column].Name)
 	}
-	c.findings = append(c.findings, finding{o, use, name, c.at})
+	c.findings = append(c.findings, finding{origin: o, use: use, name: name, at: c.at})
 }
 
 // outputName returns the name under which the outermost select list reads its i-th column, or "".

@@ -19,6 +19,8 @@ type Tables interface {
 	MayHold(scan *logical.Scan, column int) bool
 	// ValueOfUnit returns the value whose unit a column is, or -1.
 	ValueOfUnit(scan *logical.Scan, column int) int
+	// TestOf returns the column that names the test of a value, or -1.
+	TestOf(scan *logical.Scan, value int) int
 	// Budget returns that of the statement, or nil.
 	Budget() *steps.Budget
 }

@@ -6,17 +6,37 @@ import (
 	"unicode"
 
 	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // warning says "any", because it is also given where looking for them would cost or reveal too much.
 func (f finding) warning() doubt.Doubt {
-	code, subject := "limits-as-values", "limits (<x, >x)"
+	code, subject := doubt.Limits, "limits (<x, >x)"
 	if f.role == schema.TextRole {
-		code, subject = "words-as-null", "words"
+		code, subject = doubt.Words, "words"
 	}
 	message := fmt.Sprintf("any %s in column %q %s", subject, f.name, f.advice())
 	return doubt.Doubt{Code: code, Message: message}
+}
+
+// figure counts the limits, or the words with digits, of each test.
+func (j judge) figure() *doubt.Figure {
+	base, _ := j.scan.Table.Base(j.scan.Table.Columns[j.column])
+	tally := func() logical.Node {
+		return doubt.Tally(doubt.Follow(j.root, j.tables.Budget(), func(n logical.Node) *doubt.Rows {
+			if !doubt.Shows(n, j.scan) {
+				return nil
+			}
+			rows := doubt.Where(n, "is not null", j.column)
+			if j.role == schema.TextRole {
+				rows = &logical.Filter{Input: rows, Cond: hasDigit(logical.ColumnRef(n, j.column))}
+			}
+			test := doubt.Label(n, j.tables.TestOf(j.scan, base))
+			return doubt.NewRows(j.scan.Table, rows, []int{base}, test, doubt.Label(n, -1))
+		}))
+	}
+	return &doubt.Figure{Value: j.name, Tally: tally}
 }
 
 func (f finding) advice() string {
@@ -27,6 +47,8 @@ func (f finding) advice() string {
 	}
 
 	switch {
+	case f.use >= Returned && f.isFigure():
+		return fmt.Sprintf("%s; say how they count with LIMITS_AS(%s, 'limit'), 'half' or 'zero'", effect, value)
 	case f.use == Stored:
 		return fmt.Sprintf("may be wrong or missing in the stored value; assign %s to a companion of the target "+
 			"column, or store AS_REPORTED(%s) as text", companion, value)
@@ -37,8 +59,8 @@ func (f finding) advice() string {
 	case f.use == compared && f.role == schema.ComparatorRole:
 		return fmt.Sprintf("%s; write CERTAINLY_ABOVE(%s, x) or CERTAINLY_BELOW(%[2]s, x)", effect, value)
 	case f.role == schema.ComparatorRole: // limits are the extreme results, so leaving them out would bias the rest
-		return fmt.Sprintf("%s; put PERCENTILE_SIGN(%s, 0.5) beside a median, or give the bounds of a mean as in "+
-			"/docs/cookbook#results-below-a-limit-of-detection", effect, value)
+		return fmt.Sprintf("%s; say how they count with LIMITS_AS(%s, 'limit'), 'half' or 'zero', or put "+
+			"PERCENTILE_SIGN(%[2]s, 0.5) beside a median", effect, value)
 	}
 	return fmt.Sprintf("%s; AS_REPORTED(%s) shows them, and COUNT(%s) says how many there are",
 		effect, value, companion)

@@ -163,7 +163,10 @@ func Check(
 			if m.verb != how || isRaised[messageOf(m)] {
 				continue
 			}
-			d := doubt.Doubt{Code: "mixed-units", Message: messageOf(m), Minor: how != aggregated && how != compared}
+			d := doubt.Doubt{Code: doubt.MixedUnits, Message: messageOf(m), Minor: how != aggregated && how != compared}
+			if how != returned {
+				d.Figure = c.figure(n, m.of)
+			}
 			d.Test = doubt.Deferred(func() doubt.Test {
 				c.budget.Charge(len(c.mixtures))
 				isOther := func(other mixture) bool { return other.verb != how || messageOf(other) != d.Message }

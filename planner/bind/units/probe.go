@@ -126,6 +126,26 @@ func (c *checker) testAll(root logical.Node, list []mixture) (_ doubt.Test, earl
 	}), doubt.EndEarly(ways)
 }
 
+// figure names the columns of some results, and counts their rows by test and unit.
+func (c *checker) figure(root logical.Node, r *results) *doubt.Figure {
+	name := func(column int) string {
+		if column < 0 {
+			return ""
+		}
+		return r.node.Fields()[column].Name
+	}
+	tally := func() logical.Node {
+		return doubt.Tally(doubt.Follow(root, c.budget, func(n logical.Node) *doubt.Rows {
+			if !r.beginAt(n) {
+				return nil
+			}
+			rows, unit := doubt.Where(n, "is not null", r.Value), doubt.Label(n, r.unitColumn())
+			return doubt.NewRows(r.table, rows, []int{r.Value}, doubt.Label(n, r.Test), withCapitalLiter(unit))
+		}))
+	}
+	return &doubt.Figure{Value: name(r.Value), Test: name(r.Test), Unit: name(r.unitColumn()), Tally: tally}
+}
+
 // rowsAt returns the rows that a site reads. All sites of a node share them, and so the origins of their operands.
 func (c *checker) rowsAt(s *site) *rows {
 	if c.inputs[s.node] == nil {

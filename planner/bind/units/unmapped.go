@@ -74,41 +74,58 @@ func (v standardView) ofUnknownTests() *doubt.Rows {
 	return v.all(doubt.Where(v.unmapped(), "is null", v.likely))
 }
 
-// ofKnownTests returns the others under their likely code: glucose in a new unit is not missing from cholesterol.
+// ofKnownTests returns the others under their likely code, which they carry: glucose in a new unit is not missing from
+// cholesterol.
 func (v standardView) ofKnownTests() *doubt.Rows {
 	rows := logical.Identity(doubt.Where(v.unmapped(), "is not null", v.likely))
 	rows.Exprs[v.code] = rows.Exprs[v.likely]
-	return doubt.NewRows(v.table, rows, slices.Concat(v.labels, v.numbers))
+	doubted := slices.Concat(v.labels, v.numbers)
+	return doubt.NewRows(v.table, rows, doubted, doubt.Label(rows, v.likely), doubt.Label(rows, -1))
 }
 
-// Unmapped returns a doubt if a condition or aggregate reads a standard column, and so skips the results for which that
-// is NULL. It tells nothing of what a view with its owner's rights leaves out.
-func Unmapped(root logical.Node, budget *steps.Budget) []doubt.Doubt {
+// Unmapped returns doubts if a condition or aggregate reads a standard column, and so skips the results for which that
+// is NULL. A figure of a test that is mapped in only some of its units is wrong. A test that is not mapped at all may
+// be of any code, which is worth a warning, unless that would tell what a view with its owner's rights leaves out.
+func Unmapped(root logical.Node, budget *steps.Budget) (doubts []doubt.Doubt) {
 	ways := followViews(root, budget, func(v standardView) *doubt.Rows { return v.all(v.unmapped()) })
-	leftOut := func(list []*doubt.Rows) (out []*doubt.Rows) {
+	among := func(list []*doubt.Rows, counts func(*doubt.Rows) bool) (out []*doubt.Rows) {
 		for i, r := range list {
-			if ways[i].Used && !ways[i].Hidden {
+			if counts(ways[i]) {
 				out = append(out, r)
 			}
 		}
 		return out
 	}
-	if len(leftOut(ways)) == 0 {
-		return nil
+	test := func(counts func(*doubt.Rows) bool, kind func(standardView) *doubt.Rows) doubt.Test {
+		return doubt.Deferred(func() doubt.Test {
+			count := func(n logical.Node) logical.Node { return doubt.MoreThan(0, n) }
+			ofKind := doubt.Deferred(func() doubt.Test {
+				return doubt.Each(among(followViews(root, budget, kind), counts), count)
+			})
+			// Usually there are none at all, and the probes by code need not run.
+			leftOut := among(ways, counts)
+			out := doubt.AllOf(doubt.FallShort(leftOut), doubt.Each(leftOut, count), ofKind)
+			out.Early = doubt.EndEarly(leftOut)
+			return out
+		})
 	}
 
-	d := doubt.Doubt{Code: "unmapped-results", Message: "any results whose test and unit are not mapped are left out " +
-		"of this answer; assay measure unmapped lists them, and so does the condition code_std IS NULL"}
-	d.Test = doubt.Deferred(func() doubt.Test {
-		count := func(n logical.Node) logical.Node { return doubt.MoreThan(0, n) }
-		byLikelyCode := doubt.Deferred(func() doubt.Test {
-			return doubt.Each(append(leftOut(followViews(root, budget, standardView.ofUnknownTests)),
-				leftOut(followViews(root, budget, standardView.ofKnownTests))...), count)
+	const advice = "; assay measure unmapped lists them, and so does the condition code_std IS NULL"
+	isUsed := func(r *doubt.Rows) bool { return r.Used }
+	if slices.ContainsFunc(ways, isUsed) {
+		tally := func() logical.Node {
+			return doubt.Tally(among(followViews(root, budget, standardView.ofKnownTests), isUsed))
+		}
+		doubts = append(doubts, doubt.Doubt{
+			Code: doubt.Unmapped, Message: "any results in a unit that is not mapped are missing from their test" + advice,
+			Test: test(isUsed, standardView.ofKnownTests), Figure: &doubt.Figure{Tally: tally},
 		})
-		// Usually there are none at all, and the probes by code need not run.
-		test := doubt.AllOf(doubt.FallShort(leftOut(ways)), doubt.Each(leftOut(ways), count), byLikelyCode)
-		test.Early = doubt.EndEarly(leftOut(ways))
-		return test
-	})
-	return []doubt.Doubt{d}
+	}
+	if isShown := func(r *doubt.Rows) bool { return r.Used && !r.Hidden }; slices.ContainsFunc(ways, isShown) {
+		doubts = append(doubts, doubt.Doubt{
+			Code: doubt.Unmapped, Message: "any results whose test is not mapped are left out of this answer" + advice,
+			Test: test(isShown, standardView.ofUnknownTests), Minor: true,
+		})
+	}
+	return doubts
 }

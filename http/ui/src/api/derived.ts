@@ -27,3 +27,9 @@ export function selectFrom(origin: Origin, sql: string, abort: AbortSignal) {
   lastTurn = turn.catch(() => {});
   return turn;
 }
+
+/** Returns the same result for statements that deal with some doubts by themselves. */
+export const tolerating = (origin: Origin, accept: string): Origin => ({
+  ...origin,
+  statement: { ...origin.statement, accept },
+});

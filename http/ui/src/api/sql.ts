@@ -5,13 +5,13 @@ import type { Query, Statement } from "./types";
 
 export function postStatement(
   path: string,
-  { sql, params, filters, rows_behind, all_behind, slot_behind, completeOnly, session = "", from }: Statement,
+  { sql, params, filters, rows_behind, all_behind, slot_behind, completeOnly, accept, session = "", from }: Statement,
   options?: Params,
   abort?: AbortSignal,
 ) {
   return request("POST", path, {
     body: { sql, params, filters, rows_behind, all_behind, slot_behind },
-    params: { complete_only: completeOnly ? "true" : "", ...options },
+    params: { complete_only: completeOnly ? "true" : "", accept, ...options },
     headers: { "Assay-Session": session, ...(from && { "Assay-From": from }) },
     abort,
     showsWarnings: true,

@@ -82,3 +82,10 @@ export function sourcesNamedIn(sql: string): string[] {
 /** Reports whether a statement is about some hospitals that its author has picked. */
 export const namesHospitals = ({ sql, filters = [] }: Statement) =>
   sourcesNamedIn(sql).length > 0 || filters.some(({ column, values }) => column === "_source" && values?.length);
+
+/** The codes of all doubts about results, for a statement whose figures nobody reads. */
+export const ALL_DOUBTS = "mixed-units,limits-as-values,words-as-null,unmapped-results";
+
+/** Writes what a reader has accepted into the SQL, so that a card, an endpoint or an alert that is saved keeps it. */
+export const accepting = (sql: string, codes = "") =>
+  /^[a-z,-]+$/.test(codes) ? `/* assay_accept=${codes} */\n${sql}` : sql;

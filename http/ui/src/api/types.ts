@@ -8,6 +8,9 @@ export interface Problem {
   hint?: string;
   suggestions?: string[];
   sql?: { offset: number; length: number };
+  /** Why a figure was refused, and a statement that would not be. */
+  doubts?: { code: string; message: string; found?: string }[];
+  corrected_sql?: string;
 }
 
 /** What becomes of one column of a file with a new header. */
@@ -268,6 +271,8 @@ export interface Statement {
   slot_behind?: boolean;
   /** Keeps just the hospitals that delivered throughout. */
   completeOnly?: boolean;
+  /** The codes of doubts that the page deals with by itself. What its reader accepts stands in the SQL. */
+  accept?: string;
   /** The card that sends it, for Activity. By default, that is the page. */
   from?: string;
 }

@@ -5,6 +5,7 @@ import { Clause, columnChoices } from "./clause";
 import { FilterFields, filterOn } from "./filter";
 import { DEFAULT_PERCENTILE } from "./query";
 import {
+  addsUpLimits,
   ARITHMETIC,
   type Field,
   fieldsOf,
@@ -46,7 +47,7 @@ function withCalculation(scope: Scope, measure: Measure, fn: Measure["fn"]): Mea
     .filter(fits(fn))
     .map(({ name }) => name);
   const column = [measure.column, fn !== "distinct" && quantityOf(scope)].find((name) => isOneOf(fitting, name));
-  return { fn, column: column ?? fitting[0] };
+  return { fn, column: column ?? fitting[0], limits: measure.limits };
 }
 
 /** Another calculation is shown in the same way, if it can be. */
@@ -77,6 +78,14 @@ export function MeasureFields(props: Props) {
           value={column}
           choices={columnChoices(scope, fits(fn))}
           onChange={(column) => onChange({ ...measure, column })}
+        />
+      )}
+      {addsUpLimits(scope, measure) && (
+        <Select
+          label={words.limitsCount}
+          value={measure.limits ?? ""}
+          choices={[["", words.limitsRefuse], ...Object.entries(words.limitCounts)]}
+          onChange={(how) => onChange({ ...measure, limits: (how || undefined) as Measure["limits"] })}
         />
       )}
       {fn === "percentile" && (

@@ -2,6 +2,7 @@
 
 import { momentOf } from "../api/derived";
 import { selectRows } from "../api/sql";
+import { ALL_DOUBTS } from "../api/statement";
 import { inTurn, probe } from "../api/turns";
 import type { Query, Statement } from "../api/types";
 import { unique } from "../lib/lists";
@@ -21,7 +22,7 @@ import {
 const BINS = 40;
 const MAX_UNITS = 10;
 
-const rowsOf = async (sql: string, abort?: AbortSignal) => (await selectRows({ sql }, abort)).rows;
+const rowsOf = async (sql: string, abort?: AbortSignal) => (await selectRows({ sql, accept: ALL_DOUBTS }, abort)).rows;
 
 /** Fits the bins to the middle 98% of the rows that are asked about, since results have far outliers. */
 async function fitBins(question: Question, scope: Scope, column: string, abort: AbortSignal): Promise<string> {
@@ -77,7 +78,7 @@ export async function findTies(
   if (!ties) return { patients: 0, columns: [] };
   const [query, statement] = answer;
   const { rows } = await inTurn(abort, () =>
-    selectRows({ ...statement, sql: ties.sql }, abort, query && momentOf(query)),
+    selectRows({ ...statement, sql: ties.sql, accept: ALL_DOUBTS }, abort, query && momentOf(query)),
   );
   const [patients, ...counts] = rows[0].map(Number);
   return { patients, columns: unique(ties.columns.filter((_, i) => counts[i]).map((name) => ownerOf(scope, name))) };

@@ -9,6 +9,7 @@ import { SIGN_SUFFIX } from "../lib/signs";
 import { asText, columnSQL, conditionSQL, groupSQL } from "./condition";
 import { dependsOnUnit, formulaSQL } from "./formula";
 import {
+  addsUpLimits,
   alternativesOf,
   codeOf,
   COMPARISONS,
@@ -93,10 +94,15 @@ const needsSign = (scope: Scope, { fn, column }: Measure) =>
 const signSQL = (scope: Scope, measure: Measure) =>
   `PERCENTILE_SIGN(${columnSQL(scope, measure.column)}, ${fractionOf(measure)})`;
 
+function argumentSQL(scope: Scope, measure: Measure): string {
+  const value = columnSQL(scope, measure.column);
+  return measure.limits && addsUpLimits(scope, measure) ? `LIMITS_AS(${value}, '${measure.limits}')` : value;
+}
+
 function measureOutput(scope: Scope, measure: Measure): Output {
   const { fn, column, where = [], percent = DEFAULT_PERCENTILE } = measure;
   const output = (name: string, sql: string): Output => ({ role: "measure", measure, name, sql });
-  const argument = columnSQL(scope, column);
+  const argument = argumentSQL(scope, measure);
 
   if (fn === "count") return output("row_count", "COUNT(*)");
   const ofPeople = fn === "patients" || (fn === "distinct" && column === scope.table.subject?.column);
@@ -137,7 +143,7 @@ export function usesResults({ measures, groups, each }: Question, scope: Scope):
  * and the notch of a box plot for a median.
  */
 function intervalSQL(scope: Scope, measure: Measure): string[] {
-  const x = columnSQL(scope, measure.column);
+  const x = argumentSQL(scope, measure);
   const around = (bound: (sign: string) => string, n: string) => [bound("-"), bound("+"), n];
   if (measure.fn === "share") {
     const condition = whereSQL(scope, measure);

@@ -31,6 +31,9 @@ const OPERATORS = [
 export const ARITHMETIC = ["avg", "median", "percentile", "spread", "stddev", "sum"] as const;
 const CALCULATIONS = ["count", "patients", "share", "matching", "distinct", ...ARITHMETIC, "min", "max"] as const;
 
+/** How a result below a limit can count in the calculations that add results up. See LIMITS_AS. */
+export const LIMIT_COUNTS = ["limit", "half", "zero"] as const;
+
 export const SHOWS = ["share", "change", "change_percent", "yearly", "yearly_percent", "running"] as const;
 
 export const TAKES = ["first", "last", "highest", "lowest", "nearest"] as const;
@@ -74,6 +77,8 @@ export interface Measure {
   column: string;
   /** Which percentile, from 0 to 100. */
   percent?: number;
+  /** Without it, a limit among the rows refuses the answer. */
+  limits?: (typeof LIMIT_COUNTS)[number];
   /** The rows that a share counts meet all of these, or any. */
   where?: Filter[];
   any?: boolean;
@@ -295,6 +300,11 @@ export const conditionsOf = ({ filters, afterwards = [], measures }: Question) =
 export const isQuantity = (type: string) => isNumeric(type) && !type.includes("INT");
 
 export const hasRange = ({ measure }: Relation) => !!(measure?.ref_low || measure?.ref_high);
+
+/** Reports whether a measure needs a number for each result, although some may be limits. */
+export const addsUpLimits = (scope: Scope, { fn, column }: Measure) =>
+  ["avg", "stddev", "sum"].includes(fn) && !!fieldOf(scope, signOf(column));
+
 export const hasCondition = ({ fn }: Measure) => fn === "share" || fn === "matching";
 
 /** A filter that still lacks its value is left out of the SQL. */
@@ -414,6 +424,7 @@ const isMeasure = shaped({
   column: isText,
   percent: optional((n) => typeof n === "number" && n >= 0 && n <= 100),
   where: optional(listOf(isFilter)),
+  limits: optional((how) => isOneOf(LIMIT_COUNTS, how)),
   show: optional((show) => isOneOf(SHOWS, show)),
   within: optional(isText),
 });

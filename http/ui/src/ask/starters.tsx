@@ -7,6 +7,7 @@ import { Notice } from "../widgets/notice";
 import { filterOn } from "./filter";
 import { usesResults } from "./query";
 import {
+  addsUpLimits,
   codeOf,
   completed,
   countRows,
@@ -14,6 +15,7 @@ import {
   type Filter,
   hasRange,
   isComplete,
+  LIMIT_COUNTS,
   namesOf,
   type Question,
   type Scope,
@@ -150,12 +152,18 @@ export function remediesFor({ scope, question, onChange }: Props): Remedies {
     const column = [...used, measure?.value].map((name) => name + suffix).find((name) => fieldOf(scope, name));
     return [apart(warningText.showApart, column)]; // leaving them out would bias the rest
   };
+  const undecided = question.measures.filter((each) => !each.limits && addsUpLimits(scope, each));
+  const counting = LIMIT_COUNTS.map((limits) =>
+    offer(words.countLimits(words.limitCounts[limits]), {
+      measures: question.measures.map((each) => (undecided.includes(each) ? { ...each, limits } : each)),
+    }),
+  );
   return {
     "mixed-units": [
       standard && !question.standard && offer(warningText.useStandard, { standard: true }),
       apart(warningText.eachUnit, measure?.unit),
     ],
-    "limits-as-values": odd("__comparator"),
+    "limits-as-values": [...(undecided.length ? counting : []), ...odd("__comparator")],
     "words-as-null": odd("__text"),
     "bare-identifier": [subject && apart(warningText.countPatients, "_source")],
   };

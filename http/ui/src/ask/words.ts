@@ -6,6 +6,7 @@ import { words } from "../text/ask";
 import { t } from "../text/en";
 import { DEFAULT_PERCENTILE, type Output } from "./query";
 import {
+  addsUpLimits,
   alternativesOf,
   codeOf,
   completed,
@@ -99,7 +100,8 @@ export function measureLabel(scope: Scope, measure: Measure): string {
   if (fn === "count" || fn === "patients") return calculation;
   if (fn === "spread" && measure.percent === undefined) return words.percentilesOf(column);
   if (fn === "spread" || fn === "percentile") return words.percentileOf(percent, column);
-  if (!hasCondition(measure)) return `${calculation} ${columnLabel(scope, column)}`;
+  const limits = measure.limits && addsUpLimits(scope, measure) ? ` ${words.withLimits[measure.limits]}` : "";
+  if (!hasCondition(measure)) return `${calculation} ${columnLabel(scope, column)}${limits}`;
 
   const { op } = where[0];
   if (where.length === 1 && !where[0].or && isOneOf(RANGE_TESTS, op)) {

@@ -1,9 +1,10 @@
 // Gets the rows that a chart draws: those of the result, or figures that the server computes from all of them.
 
-import { type Origin, resultTable, selectFrom } from "../api/derived";
+import { type Origin, resultTable, selectFrom, tolerating } from "../api/derived";
+import { problemOf } from "../api/http";
 import { quoteText } from "../api/names";
 import { readRows } from "../api/sql";
-import type { Warning } from "../api/types";
+import { ALL_DOUBTS } from "../api/statement";
 import { range, unique } from "../lib/lists";
 import { type Cell, isTemporal } from "../lib/values";
 import { charts } from "../text/charts";
@@ -17,13 +18,12 @@ const maxRows = (kind: Kind) => MAX_ROWS[kind] ?? 100_000;
 const HISTOGRAM_BINS = 50;
 const PERCENTILES = [5, 25, 50, 75, 95];
 
-/** Has the server find bins for some columns. A column without values gets none. It adds to `warnings`. */
+/** Has the server find bins for some columns. A column without values gets none. */
 export async function findBins(
   origin: Origin,
   columns: { index: number; type: string }[],
   count: number,
   abort: AbortSignal,
-  warnings: Warning[] = [],
 ) {
   if (!columns.length) return [];
   const spreads = columns.map(({ index: i }) => [
@@ -31,9 +31,8 @@ export async function findBins(
     ...[0.01, 0.05, 0.95, 0.99].map((share) => `PERCENTILE_DISC(c${i}, ${share})`),
     `MAX(c${i})`,
   ]);
-  const answer = await selectFrom(origin, `SELECT ${spreads.flat()} FROM ${resultTable(origin)}`, abort);
-  const [row] = answer.rows;
-  warnings.push(...(answer.warnings ?? []));
+  const sql = `SELECT ${spreads.flat()} FROM ${resultTable(origin)}`;
+  const [row] = (await selectFrom(tolerating(origin, ALL_DOUBTS), sql, abort)).rows; // the counts are judged
   return columns.map(({ type }, i) => {
     const [min, p1, p5, p95, p99, max] = row.slice(6 * i, 6 * i + 6).map(toNumber);
     const manyOutliers = p95 > p5 && p99 - p1 > 10 * (p95 - p5);
@@ -117,13 +116,20 @@ async function withSigns(
   percentiles: [column: number, percent: number][],
   abort: AbortSignal,
 ): Promise<[Data, signs: number[]]> {
-  const bare = await aggregate(origin, data, figures, abort);
-  if (!percentiles.length || !bare.warnings?.some(({ code }) => code === "limits-as-values")) return [bare, []];
+  const isOfLimits = ({ code }: { code: string }) => code === "limits-as-values";
+  const bare = aggregate(origin, data, figures, abort);
+  const doubts = await bare.then(
+    ({ warnings }) => warnings,
+    (error) => problemOf(error).doubts,
+  );
+  if (!percentiles.length || !doubts?.some(isOfLimits)) return [await bare, []];
 
   const signs = percentiles.map(([i, percent]): [string, string] => ["", `PERCENTILE_SIGN(c${i}, ${percent / 100})`]);
-  // A computed value has lost its sign and is refused. The warning then stays.
-  const signed = await aggregate(origin, data, [...figures, ...signs], abort).catch(() => undefined);
-  return signed ? [signed, signs.map((_, i) => origin.width + figures.length + i)] : [bare, []];
+  // A computed value has lost its sign, and PERCENTILE_SIGN refuses it. The doubt then stays.
+  const signed = await aggregate(origin, data, [...figures, ...signs], abort).catch((error) => {
+    if (problemOf(error).doubts) throw error;
+  });
+  return signed ? [signed, signs.map((_, i) => origin.width + figures.length + i)] : [await bare, []];
 }
 
 async function combined(origin: Origin, data: Data, abort: AbortSignal): Promise<Data> {
@@ -180,14 +186,7 @@ async function percentiles(origin: Origin, data: Data, abort: AbortSignal): Prom
 
 async function histogram(origin: Origin, data: Data, abort: AbortSignal): Promise<Data> {
   const { facet, ys, kind } = data.layout;
-  const doubts: Warning[] = [];
-  const [bins] = await findBins(
-    origin,
-    [{ index: ys[0], type: data.columns[ys[0]].type }],
-    HISTOGRAM_BINS,
-    abort,
-    doubts,
-  );
+  const [bins] = await findBins(origin, [{ index: ys[0], type: data.columns[ys[0]].type }], HISTOGRAM_BINS, abort);
   if (!bins) return { ...data, rows: [] };
 
   const limit = maxRows(kind);
@@ -198,7 +197,7 @@ async function histogram(origin: Origin, data: Data, abort: AbortSignal): Promis
     abort,
   );
   const caveats = rows.length > limit ? [charts.partialGroups(limit)] : [];
-  return { ...histogramOf(data, bins, rows.slice(0, limit)), caveats, warnings: [...doubts, ...(warnings ?? [])] };
+  return { ...histogramOf(data, bins, rows.slice(0, limit)), caveats, warnings };
 }
 
 /** Completes the description of a result's first rows to all that its chart needs. */

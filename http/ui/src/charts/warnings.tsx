@@ -11,9 +11,10 @@ import { warningText } from "../text/names";
 import { openDialog } from "../widgets/dialog";
 import { Action } from "../widgets/form";
 import { Notes, Notice } from "../widgets/notice";
+import type { Remedy } from "../widgets/refusal";
 import { columnLabel } from "./labels";
 
-export type Remedy = [label: string, run: () => unknown];
+export type { Remedy };
 export type Remedies = Record<string, (Remedy | false | undefined)[] | undefined>;
 
 /** These say how the answer was made, and cast no doubt on it. */
@@ -80,7 +81,7 @@ function gapInShort(gap: Warning): string {
   return counts ? warningText.gaps(...counts) : warningText.unnamedGaps;
 }
 
-const offeredFor = (code: string, remedies: Remedies) => (remedies[code] ?? []).filter((remedy) => !!remedy);
+export const offeredFor = (code: string, remedies: Remedies) => (remedies[code] ?? []).filter((remedy) => !!remedy);
 
 /** The quiet line about missing files. It opens to the hospitals and months, and a print has those too. */
 function Gaps({ gaps, remedies }: { gaps: Warning[]; remedies: Remedies }) {

@@ -2,6 +2,7 @@
 
 import type { Cohort, CohortQueries } from "../api/cohorts";
 import { selectRows } from "../api/sql";
+import { ALL_DOUBTS } from "../api/statement";
 import { inTurn, probe } from "../api/turns";
 import type { Warning } from "../api/types";
 import { eventTime, freeName, signOf } from "../ask/question";
@@ -173,7 +174,7 @@ function dictionaryOf(props: Props, cohort: Described) {
 /** Warns of the columns in which a patient has several values with an equal claim to be taken. */
 async function tiesOf({ description, cohorts }: Props, cohort: Described, abort: AbortSignal): Promise<Warning[]> {
   const sql = tiesSQL(description, cohort);
-  return (sql ? await probe({ sql }, abort) : []).map(([column, patients]) => ({
+  return (sql ? await probe({ sql, accept: ALL_DOUBTS }, abort) : []).map(([column, patients]) => ({
     code: TIED,
     message: text.tied(cohorts.length > 1 ? `${cohort.title}, ${column}` : column!, Number(patients)),
   }));
@@ -187,7 +188,10 @@ export function Characteristics(props: Props) {
   const { description, cohorts } = props;
   const statements = cohorts.map((cohort) => figuresSQL(description, cohort));
   const answers = useLoad(
-    (abort) => Promise.all(statements.map((sql) => inTurn(abort, () => selectRows({ sql }, abort)))),
+    (abort) =>
+      Promise.all(
+        statements.map((sql) => inTurn(abort, () => selectRows({ sql, accept: SHOWN_IN_TABLE.join() }, abort))),
+      ),
     statements,
   );
   const ties = useLoad((abort) => Promise.all(cohorts.map((cohort) => tiesOf(props, cohort, abort))), statements);

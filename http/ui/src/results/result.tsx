@@ -4,17 +4,18 @@ import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { attended } from "../api/attended";
-import { follow, type Params, readAll, v1 } from "../api/http";
+import { follow, type Params, problemOf, readAll, v1 } from "../api/http";
 import { can } from "../api/me";
 import { readRows, runQuery, stopIfRunning } from "../api/sql";
-import { beyondScreen, namesHospitals, reachesLimit } from "../api/statement";
+import { accepting, beyondScreen, namesHospitals, reachesLimit } from "../api/statement";
 import type { Query, Statement, Table, Warning } from "../api/types";
 import { tablesOf } from "../charts/attendance";
 import { Chart, type ChartOptions, type Exporter } from "../charts/chart";
 import { ChartControls } from "../charts/controls";
 import { chartSpec, type ChartSpec, pickSpec } from "../charts/spec";
-import { type Remedies, Warnings, withDerived } from "../charts/warnings";
+import { offeredFor, type Remedies, type Remedy, Warnings, withDerived } from "../charts/warnings";
 import { formatBytes, sentence } from "../lib/format";
+import { unique } from "../lib/lists";
 import { isSign } from "../lib/signs";
 import type { Cell } from "../lib/values";
 import { withNames } from "../names/lookup";
@@ -22,6 +23,7 @@ import { StudyNote } from "../names/study";
 import { useLoad } from "../state/load";
 import { route, setParams } from "../state/route";
 import { charts } from "../text/charts";
+import { refusalText } from "../text/names";
 import { answerText } from "../text/results";
 import { completeText } from "../text/hospitals";
 import { Action, Checkbox } from "../widgets/form";
@@ -53,6 +55,8 @@ interface Props extends ChartOptions {
   /** The statement without that LIMIT. */
   unlimited?: string;
   remedies?: Remedies;
+  /** Runs the statement that the server proposes in place of a refused one. */
+  onCorrect?(sql: string): void;
   onKeep?(hospitals: string[]): void;
   /** Finds warnings that the server cannot know of. The result waits for them, so that every export has them. */
   check?(query: Query, statement: Statement, abort: AbortSignal): Promise<Warning[]>;
@@ -66,12 +70,14 @@ interface Props extends ChartOptions {
 /** Runs a statement and shows its result. Leaving stops it. */
 export function LiveResult(props: Props) {
   const [attempt, setAttempt] = useState(0);
-  const statement = { ...props.statement, completeOnly: !!route.value.params.complete_only };
+  const { complete_only, accept } = route.value.params;
+  const statement = { ...props.statement, sql: accepting(props.statement.sql, accept), completeOnly: !!complete_only };
   return (
     <Pending
       {...props}
       statement={statement}
-      key={`${attempt} ${statement.completeOnly}`}
+      unlimited={props.unlimited && accepting(props.unlimited, accept)}
+      key={`${attempt} ${statement.completeOnly} ${accept}`}
       retry={() => setAttempt(attempt + 1)}
       wait={(abort, report) => runQuery(statement, abort, report)}
     />
@@ -80,12 +86,12 @@ export function LiveResult(props: Props) {
 
 /**
  * Shows a query that was started earlier, and whose result outlasts the page. Leaving stops it, unless it has been sent
- * to the background. For complete hospitals it runs once more.
+ * to the background. For complete hospitals, or to accept a doubt, it runs once more.
  */
 export function StoredResult({ id, ...props }: Props & { id: string; background?: boolean; onBackground(): void }) {
   const [background, setBackground] = useState(props.background);
   const goesOn = useRef(background);
-  if (route.value.params.complete_only) return <LiveResult {...props} />;
+  if (route.value.params.complete_only || route.value.params.accept) return <LiveResult {...props} />;
 
   function detach() {
     goesOn.current = true;
@@ -141,7 +147,7 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
     return { query, tables, found, head: await withNames(head, query, tables) };
   }, []);
 
-  if (error) return <Failure error={error} retry={retry} />;
+  if (error) return <Failure error={error} retry={retry} remedies={waysOut(error, props)} />;
   if (data) return <Finished {...props} {...data} />;
 
   return (
@@ -150,6 +156,13 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
       {children}
     </div>
   );
+}
+
+/** The remedies for a refused figure. */
+function waysOut(error: unknown, { remedies = {}, onCorrect }: Props): Remedy[] {
+  const { doubts = [], corrected_sql } = problemOf(error);
+  if (onCorrect && corrected_sql) return [[refusalText.correct, () => onCorrect(corrected_sql)]];
+  return unique(doubts.map(({ code }) => code)).flatMap((code) => offeredFor(code, remedies));
 }
 
 function effort(query: Query): string {

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type DashboardCard, fixes } from "../api/dashboard";
 import { can } from "../api/me";
-import { beyondScreen, isSelect, reachesLimit } from "../api/statement";
+import { accepting, beyondScreen, isSelect, reachesLimit } from "../api/statement";
 import type { Column, QueryFilter, SavedQuery, Table, Warning } from "../api/types";
 import { reviewed } from "../ask/review";
 import { QuestionInWords } from "../ask/stored";
@@ -90,7 +90,7 @@ export function TextCard({ card, tools }: CardProps) {
 export function QueryCard(props: CardProps) {
   const { card, name, chosen, tables } = props;
   const statement = chosen && {
-    sql: card.sql!,
+    sql: accepting(card.sql!, route.value.params.accept),
     params: card.params,
     filters: filtersFor(card, chosen),
     completeOnly: isCompleteOnly(),

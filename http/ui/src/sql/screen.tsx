@@ -136,7 +136,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
       addToHistory(sent, id);
       setLatest({ ...sent, id });
       shown.current = id;
-      show({ run: id, complete_only: "" });
+      show({ run: id, complete_only: "", accept: "" });
     } catch (error) {
       setRefused({ ...sent, error });
     }
@@ -210,6 +210,10 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
             key={ran.id}
             id={ran.id}
             statement={ran}
+            onCorrect={(corrected) => {
+              replace(text.includes(ran.sql) ? text.replace(ran.sql, () => corrected) : corrected, ran.params);
+              start(corrected);
+            }}
             background={entries.some((entry) => entry.id === ran.id && entry.background)}
             onBackground={() => markAsBackground(ran.id!)}
           />

@@ -11,6 +11,19 @@ export const picking = {
   addAsTyped: (n: number) => (n === 1 ? "Add it as typed" : `Add these ${number(n)} as typed`),
 };
 
+export const refusalText = {
+  byCode: {
+    "mixed-units": "There is no answer, because it would mix results in different units.",
+    "unmapped-results": "There is no answer, because some results of a test are in a unit without a standard.",
+    "limits-as-values": 'There is no answer, because it depends on results that are only limits, such as "<0.5".',
+    "words-as-null": 'There is no answer, because it would leave out results such as "2+" or "5 mg".',
+    "bare-identifier": "There is no answer, because it would take patients of different hospitals for one.",
+  } as Record<string, string | undefined>,
+  accept: "Show it anyway",
+  correct: "Run the corrected statement",
+  help: "Read what to do",
+};
+
 export const warningText = {
   byCode: {
     "mixed-units": "This mixes results in different units, so its numbers cannot be trusted.",

@@ -8,6 +8,7 @@ import { errorPage } from "../lib/manual";
 import type { Loading } from "../state/load";
 import { t } from "../text/en";
 import { Icon } from "./icon";
+import { Refusal, type Remedy } from "./refusal";
 
 export type Tone = "good" | "warn" | "bad" | "info";
 
@@ -34,9 +35,18 @@ export function ErrorHelp({ code }: { code: string }) {
   );
 }
 
-export function Failure({ error, retry }: { error: unknown; retry?: () => void }) {
+export function Failure({ error, retry, remedies }: { error: unknown; retry?: () => void; remedies?: Remedy[] }) {
   if (!error) return null;
-  const { code, detail, hint, suggestions } = problemOf(error);
+  const problem = problemOf(error);
+  if (problem.doubts) {
+    return (
+      <Notice tone="warn">
+        <Refusal problem={problem} remedies={remedies} />
+      </Notice>
+    );
+  }
+
+  const { code, detail, hint, suggestions } = problem;
   return (
     <Notice tone={code === "canceled" ? "info" : "bad"}>
       <p>{sentence(detail)}</p>

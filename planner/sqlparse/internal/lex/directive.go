@@ -21,15 +21,19 @@ const (
 //
 //	/*!999990 dialect=athena */ SELECT 7 / 2
 //
-// That is a conditional comment, so a release that does not know it refuses the text instead of misreading it. The one
-// for a collation is a plain comment, because earlier releases must still run such a materialized view.
-var directive = regexp.MustCompile(`^/\*(?:!999990 dialect=(athena|mysql)| assay_collation=(\w+)) \*/`)
+// That is a conditional comment, so a release that does not know it refuses the text instead of misreading it. Those
+// for a collation and for accepted doubts are plain comments, because earlier releases must still run such a text.
+var directive = regexp.MustCompile(
+	`^/\*(?:!999990 dialect=(athena|mysql) | assay_collation=(\w+) |\s*assay_accept\s*=([-\w,'\s]*))\*/`)
 
 // AthenaDirective begins a stored text in that dialect.
 const AthenaDirective = "/*!999990 dialect=athena */ "
 
 // CollationDirective begins a stored query that has a default collation.
 func CollationDirective(name string) string { return "/* assay_collation=" + name + " */ " }
+
+// AcceptDirective begins a stored query that accepts some doubts. codes are separated by commas.
+func AcceptDirective(codes string) string { return "/* assay_accept=" + codes + " */ " }
 
 // ReadDirective applies the directive with which a text begins and returns its length, or 0 if there is none.
 func (o *Options) ReadDirective(text string) int {
@@ -41,6 +45,9 @@ func (o *Options) ReadDirective(text string) int {
 		return 0
 	}
 	o.Dialect, o.Collation = cmp.Or(Dialect(match[1]), o.Dialect), cmp.Or(match[2], o.Collation)
+	if match[3] != "" {
+		o.Accept += "," + strings.ReplaceAll(match[3], "'", "")
+	}
 	return len(match[0])
 }
 

@@ -60,6 +60,7 @@ type Options struct {
 
 	Dialect   Dialect // "" is MySQL's
 	Collation string  // the default, which only a directive sets
+	Accept    string  // the codes of the doubts that directives accept, separated by commas
 }
 
 // Warning reports legal syntax that is probably a mistake.

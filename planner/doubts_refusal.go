@@ -5,30 +5,34 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// R, pandas and most other drivers show errors but no warnings. For a user, role or study with strict warnings, an
-// answer whose numbers may be wrong is therefore an error in such a client.
+// A stored cell is returned as it is, and a computed figure is right or refused. So a doubt about a figure is an error
+// for everybody, and one about a cell that lacks its unit or sign is a warning. R, pandas and most other drivers show
+// no warnings. For a user, role or study with strict warnings, those are errors too in such a client.
 
-const acceptVariable = "assay_accept"
+const (
+	acceptVariable = "assay_accept"
+	codeNotCopied  = "not-copied" // the binder knows without a probe that it holds
+)
 
-// strictCodes are the warnings that become errors.
-var strictCodes = []string{"mixed-units", "limits-as-values", "words-as-null", "not-copied"}
+// strictCodes are the warnings that strictness turns into errors.
+var strictCodes = []string{doubt.MixedUnits, doubt.Limits, doubt.Words}
 
-// acceptableCodes has also the warning of which refuseUnchosenStudy makes only some cases an error.
-var acceptableCodes = append(slices.Clip(strictCodes), codeStudyNotChosen)
+// acceptableCodes are those of all warnings that can be errors.
+var acceptableCodes = append(slices.Clip(strictCodes), doubt.Unmapped, codeNotCopied, codeStudyNotChosen)
 
-func splitCodes(list string) []string {
-	return strings.Fields(strings.ToLower(strings.ReplaceAll(list, ",", " ")))
-}
+// AcceptAll is the Request.Accept of a caller that judges the doubts by itself.
+var AcceptAll = strings.Join(acceptableCodes, ",")
 
 // CheckAccepted refuses a Request.Accept with a code that is never an error, which is probably mistyped.
 func CheckAccepted(list string) error {
-	for _, code := range splitCodes(list) {
+	for _, code := range sqlparse.SplitCodes(list) {
 		if !slices.Contains(acceptableCodes, code) {
 			return errs.New(errs.Invalid, "bad-parameter", "there is no warning %.40q to accept", code).
 				WithHint("list some of %s", strings.Join(acceptableCodes, ", "))
@@ -41,7 +45,7 @@ func (s *variableSetter) acceptedWarnings(x sqlparse.Setting, v schema.Value) (s
 	if !v.Type.IsText() || CheckAccepted(v.S) != nil {
 		return v, s.wrongValue(x, v, "list some of "+strings.Join(acceptableCodes, ", "))
 	}
-	return schema.TextValue(strings.Join(splitCodes(v.S), ",")), nil
+	return schema.TextValue(strings.Join(sqlparse.SplitCodes(v.S), ",")), nil
 }
 
 // hasStrictWarnings must be called after binding, which finds the study through which the statement reads.
@@ -56,13 +60,21 @@ func (s *execution) isStrictStudy(name string) bool {
 	return role != nil && role.Study.StrictWarnings
 }
 
+// givesAnswer is false for a statement that only tells what it would do.
+func (s *execution) givesAnswer() bool { return !s.req.DryRun && s.footprint.Kind != "explain" }
+
 // hidesWarnings reports whether the statement gives an answer to a client that would not show its warnings.
-func (s *execution) hidesWarnings() bool {
-	return s.req.HidesWarnings && !s.req.DryRun && s.footprint.Kind != "explain"
+func (s *execution) hidesWarnings() bool { return s.req.HidesWarnings && s.givesAnswer() }
+
+// acceptedCodes returns what the request, the session and the statement's own text accept, as a sorted set.
+func (s *execution) acceptedCodes() []string {
+	lists := []string{s.req.Accept, s.settings()[acceptVariable].S, s.needs.Accept}
+	return slices.Compact(slices.Sorted(slices.Values(sqlparse.SplitCodes(strings.Join(lists, ",")))))
 }
 
-func (s *execution) acceptedCodes() []string {
-	return splitCodes(s.req.Accept + "," + s.settings()[acceptVariable].S)
+// mayRefuse reports whether the statement has an answer that a doubt with some code can keep from its reader.
+func (s *execution) mayRefuse(code string) bool {
+	return s.givesAnswer() && !s.footprint.empty && !slices.Contains(s.acceptedCodes(), code)
 }
 
 // returnsNoRows recognizes LIMIT 0 and WHERE 0 = 1, with which clients ask for the columns of a query.
@@ -80,28 +92,25 @@ func returnsNoRows(n logical.Node) bool {
 	return false
 }
 
-// refuseDoubtful returns an error for the warnings so far that are strict and have not been accepted.
+// refuseDoubtful returns an error for the warnings so far that are errors and have not been accepted.
 func (s *execution) refuseDoubtful() error {
-	if !s.hidesWarnings() || s.footprint.empty {
-		return nil
-	}
-
-	accepted := s.acceptedCodes()
-	var doubts []string
+	var found Doubts
 	for _, w := range s.warnings {
-		if slices.Contains(strictCodes, w.Code) && !slices.Contains(accepted, w.Code) {
-			accepted = append(accepted, w.Code) // the hint must not take back what is accepted already
-			doubts = append(doubts, w.Message)
+		isStrict := slices.Contains(strictCodes, w.Code) && s.hidesWarnings() && s.hasStrictWarnings()
+		if (isStrict || w.Code == codeNotCopied) && s.mayRefuse(w.Code) {
+			found.add(w, "")
 		}
 	}
-	if len(doubts) == 0 || !s.hasStrictWarnings() {
+	return s.refuse(&found)
+}
+
+// refuse returns nil if nothing was found.
+func (s *execution) refuse(found *Doubts) error {
+	if len(found.Warnings) == 0 {
 		return nil
 	}
-
-	// Drivers cut a message off after 512 bytes, so the way to accept it comes first.
-	return errs.New(errs.Meaning, "doubtful-answer", "the answer is doubtful (SET assay_accept = '%s' accepts it): %s",
-		strings.Join(accepted, ","), strings.Join(doubts, "; and ")).
-		WithHint("change the query, or accept the warning; over HTTP, name it in accept=")
+	found.accepts = append(s.acceptedCodes(), found.accepts...) // the way out must not take back what is accepted
+	return found.refusal()
 }
 
 // RecentWarning is a warning of an earlier statement. Drivers send COMMIT or ROLLBACK unasked, which empties the list

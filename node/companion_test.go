@@ -217,8 +217,8 @@ func TestPercentileSign(t *testing.T) {
 		signs := "SELECT g, PERCENTILE_SIGN(x, 0.3), PERCENTILE_SIGN(x, 0.5), PERCENTILE_SIGN(x, 0.8) FROM " + table
 		s.expect(signs+" GROUP BY g", "1,<=,=,>= | 2,?,?,? | 3,<=,=,=", "")
 
-		s.expectGaps("SELECT MEDIAN(x) FROM "+table, "limits-as-values")
+		s.refuses("SELECT MEDIAN(x) FROM "+table, "doubtful-answer")
 		s.expectGaps("SELECT MEDIAN(x), PERCENTILE_SIGN(x, 0.5) FROM " + table)
-		s.expectGaps("SELECT AVG(x), MEDIAN(x), PERCENTILE_SIGN(x, 0.5) FROM "+table, "limits-as-values")
+		s.refuses("SELECT AVG(x), MEDIAN(x), PERCENTILE_SIGN(x, 0.5) FROM "+table, "doubtful-answer")
 	}
 }

@@ -80,7 +80,7 @@ func TestRememberedProbesFollowEveryChange(t *testing.T) {
 				if rng.IntN(4) > 0 { // otherwise the next probe follows several changes
 					req := planner.Request{SQL: sql, Cache: "bypass"}
 					l.as("ana").expectAsFromRows(fmt.Sprint("step ", step), req)
-					now := l.as("ana").sql(sql).warnings
+					now := l.as("ana").doubtsOf(sql)
 					for _, code := range probedWarnings {
 						had, has := strings.Contains(before[sql], code), strings.Contains(now, code)
 						began[code], ended[code] = began[code] || has && !had, ended[code] || had && !has

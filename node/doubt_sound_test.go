@@ -75,7 +75,7 @@ func TestRecursionIsJudgedByItsRows(t *testing.T) {
 		sql := fmt.Sprintf(movingAverage, test)
 		s.sql("CREATE OR REPLACE VIEW smoothed AS " + sql)
 		for _, sql := range []string{sql, sql, "SELECT * FROM smoothed"} {
-			got := s.sql(sql).warnings
+			got := s.doubtsOf(sql)
 			if code, _, _ := strings.Cut(got, ":"); code != want || strings.Count(got, "\n") > 1 {
 				t.Errorf("%s: warnings %q, want %q", sql, got, want)
 			}

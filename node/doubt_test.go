@@ -1,19 +1,46 @@
 package node_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/planner"
 )
 
-// warnsOf checks for each statement whether it has a warning, also when the answer is cached.
+// accepting returns a site whose doubtful figures are only warned of.
+func (s site) accepting() site {
+	s.acceptsDoubts = true
+	return s
+}
+
+// doubtsOf returns the warnings of a query that accepts them all. They must include each reason for its refusal.
+func (s site) doubtsOf(sql string) string {
+	s.Helper()
+	plain, err := s.try(planner.Request{SQL: sql})
+	refusal, isRefused := errors.AsType[*planner.Doubts](err)
+	if !isRefused {
+		s.must(err)
+		return plain.warnings
+	}
+
+	warnings := s.accepting().sql(sql).warnings
+	for _, w := range refusal.Warnings {
+		if !strings.Contains(warnings, w.Code) {
+			s.Errorf("%s is refused for %s, but its warnings are %q", sql, w.Code, warnings)
+		}
+	}
+	return warnings
+}
+
+// warnsOf checks for each statement whether it has a warning or is refused for it, also when the answer is cached.
 func (s site) warnsOf(code string, statements map[string]bool) {
 	s.Helper()
 	for sql, want := range statements {
 		for range 2 {
-			if got := s.sql(sql).warnings; strings.Contains(got, code) != want {
+			if got := s.doubtsOf(sql); strings.Contains(got, code) != want {
 				s.Errorf("%s: warnings %q, want %s: %t", sql, got, code, want)
 			}
 		}
@@ -230,7 +257,8 @@ func TestCopiesKeepTheirMeaning(t *testing.T) {
 	dana.expect("SELECT COUNT(*) FROM study_g.extract_paper_labs WHERE _source_ = 'H1'", "3", "")
 	dana.expect("SELECT _source FROM (SELECT * FROM study_g.whole) x WHERE test = 'K'", "H2", "")
 	dana.expect("SELECT _source_ FROM (SELECT * FROM study_g.extract_paper_labs) x WHERE test = 'K'", "H2", "")
-	dana.expect("SELECT COUNT(*) FROM study_g.bare WHERE _source = 'H1'", "0", "not-copied")
+	dana.refuses("SELECT COUNT(*) FROM study_g.bare WHERE _source = 'H1'", "doubtful-answer")
+	dana.accepting().expect("SELECT COUNT(*) FROM study_g.bare WHERE _source = 'H1'", "0", "not-copied")
 
 	dana.sql("ALTER TABLE study_g.bare RENAME COLUMN v TO w", "DELETE FROM study_g.whole WHERE _source = 'H1'",
 		"UPDATE study_g.whole SET _period = '2025-02' WHERE test = 'K'")

@@ -33,8 +33,8 @@ func TestMappingDivides(t *testing.T) {
 				"P4,4.50000000000,4.50000000000,5.00000000000 | P5,2.00000000000,2.00000000000,NULL | "+
 				"P6,NULL,4.00000000000,NULL", "")
 		s.expect("SELECT patient FROM labs_standard WHERE code_std = 'bilirubin' AND value_std >= 2", "P1", "")
-		s.expect("SELECT patient FROM labs_standard WHERE CERTAINLY_BELOW(value_std, 0.2)", "P2", "")
-		s.expect("SELECT MAX(value_std) FROM labs_standard", "4.50000000000", "mixed-units")
+		s.accepting().expect("SELECT patient FROM labs_standard WHERE CERTAINLY_BELOW(value_std, 0.2)", "P2", "")
+		s.accepting().expect("SELECT MAX(value_std) FROM labs_standard", "4.50000000000", "mixed-units")
 		if plan := s.sql("EXPLAIN " + all).rows; strings.Contains(plan, "MAPPED DIVISOR") == joins {
 			t.Errorf("with a divisor of type %s, the plan is %s", divisorType, plan)
 		}

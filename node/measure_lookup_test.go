@@ -27,7 +27,7 @@ func TestLookupsAgreeWithTheViewsJoins(t *testing.T) {
 			}
 			s.deliver("labs", slot[0], slot[1], csv)
 		}
-		s.standardize(usualColumns)
+		s = s.standardize(usualColumns).accepting()
 
 		for round := range testtier.Size(t, 2, 5) {
 			for _, sql := range []string{

@@ -193,8 +193,8 @@ func TestMixedUnitsWarning(t *testing.T) {
 		measure.Distribution(s.table("labs"), usualColumns, measure.Scope{}).SQL:                 false,
 	} {
 		for range 2 { // the second answer is cached
-			if a := s.sql(sql); strings.Contains(a.warnings, "mixed-units") != warns {
-				t.Errorf("%s: warnings %q", sql, a.warnings)
+			if got := s.doubtsOf(sql); strings.Contains(got, "mixed-units") != warns {
+				t.Errorf("%s: warnings %q", sql, got)
 			}
 		}
 	}
@@ -229,7 +229,7 @@ func (s site) withManyResults(create string, hospitals, months, tests, rows int)
 func TestGroupingBelowTheMappingChangesNothing(t *testing.T) {
 	const all = "COUNT(*), COUNT(value_std), SUM(value_std), AVG(value_std), MIN(value_std), MAX(value_std)"
 	for _, typ := range []string{"DECIMAL(18,3)", "BIGINT", "DOUBLE"} {
-		s := openQuietSite(t, nil).withManyResults(
+		s := openQuietSite(t, nil).accepting().withManyResults(
 			"CREATE TABLE labs (patient TEXT, test TEXT, value "+typ+", unit TEXT)", 2, 2, 6, 300)
 		// The sum of these has more than 38 digits, but their mean has not.
 		s.deliver("labs", "H9", "2025-01", resultColumns+strings.Repeat("P,big,999999999999999,u\n", 300))

@@ -17,7 +17,7 @@ func chainOfNullIf(value, marker string) string {
 func TestLongChainsOfNullIf(t *testing.T) {
 	s := openQuietSite(t, nil).withResults()
 	values := chainOfNullIf("value", "%d")
-	s.expect("SELECT value, "+values+" FROM labs WHERE patient = 'P3'", "180.0,180.0 | 4.0,NULL", "")
+	s.accepting().expect("SELECT value, "+values+" FROM labs WHERE patient = 'P3'", "180.0,180.0 | 4.0,NULL", "")
 	s.warnsOf("mixed-units", map[string]bool{
 		"SELECT AVG(" + values + ") FROM labs WHERE test = 'GLU'": true,
 		"SELECT AVG(" + values + ") FROM labs WHERE test = 'T'":   false,

@@ -293,10 +293,10 @@ func (l busyLabs) hunt(randomQuestions, smallHospitals int, open func() site) {
 	compare := func(after string) {
 		l.expectOptOutsHidden(after)
 		for _, req := range questions {
-			got, err := l.as("ana").try(req)
+			got, err := l.as("ana").accepting().try(req)
 			l.must(err)
 			req.Cache = "bypass"
-			want, err := l.as("ana").try(req)
+			want, err := l.as("ana").accepting().try(req)
 			l.must(err)
 			if got != want {
 				l.Fatalf("after %s: %s\n got %+v\nwant %+v", after, req.SQL, got, want)

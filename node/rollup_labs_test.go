@@ -195,6 +195,7 @@ func (l *countedLabs) page() (all []planner.Request) {
 // expectAsFromRows compares an answer and its warnings, or a refusal, with what the segments give.
 func (s site) expectAsFromRows(after string, req planner.Request) {
 	s.Helper()
+	s = s.accepting() // the rows and the warnings say more than a refusal
 	got, gotErr := s.try(req)
 	req.Cache, req.Debug.NoRollups, req.Debug.NoIndex = "bypass", true, true
 	want, wantErr := s.try(req)

@@ -153,7 +153,7 @@ func TestEarlierDefinitionsReadTheRows(t *testing.T) {
 	l.count()
 	l.expectLines(sql, "definition has changed")
 	l.expectLines(countByTest, "4 read")
-	_, err := l.as("ana").try(planner.Request{SQL: sql})
+	_, err := l.as("ana").accepting().try(planner.Request{SQL: sql})
 	l.must(err)
 	l.as("ana").expectAsFromRows("a wider column", planner.Request{SQL: sql})
 }

@@ -29,6 +29,8 @@ type site struct {
 	node *node.Node
 	ctx  context.Context
 
+	acceptsDoubts bool
+
 	close func() error // may be called again, which a member of a cluster does not allow
 }
 
@@ -141,6 +143,9 @@ type answer struct {
 func (a answer) behind() bool { return strings.Contains(a.warnings, "summary-behind") }
 
 func (s site) try(req planner.Request) (a answer, _ error) {
+	if s.acceptsDoubts {
+		req.Accept = planner.AcceptAll
+	}
 	res, err := s.node.Engine().Query(s.ctx, &req)
 	if err != nil {
 		return a, err

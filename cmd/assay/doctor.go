@@ -119,6 +119,7 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 		served = append(served, checkCopies(ctx, c)...)
 		served = append(served, checkUpgrade(ctx, c)...)
 		served = append(served, checkGrants(ctx, c)...)
+		served = append(served, checkSaved(ctx, c)...)
 		served = append(served, checkTests(ctx, c)...)
 		served = append(served, checkOrder(ctx, c)...)
 		served = append(served, checkSetUp(ctx, c)...)

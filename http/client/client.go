@@ -60,14 +60,15 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // Problem is an error response from the server (RFC 9457).
 type Problem struct {
-	Title       string    `json:"title"`
-	Status      int       `json:"status"`
-	Detail      string    `json:"detail"`
-	Code        string    `json:"code"`
-	Hint        string    `json:"hint"`
-	SQL         *Position `json:"sql"`
-	Suggestions []string  `json:"suggestions"`
-	Docs        string    `json:"docs,omitempty"` // a path in the server's manual
+	Title       string      `json:"title"`
+	Status      int         `json:"status"`
+	Detail      string      `json:"detail"`
+	Code        string      `json:"code"`
+	Hint        string      `json:"hint"`
+	SQL         *Position   `json:"sql"`
+	Suggestions []string    `json:"suggestions"`
+	Doubts      []api.Doubt `json:"doubts"`
+	Docs        string      `json:"docs,omitempty"` // a path in the server's manual
 
 	RetryAfter time.Duration `json:"-"` // 0 if the server sent no Retry-After
 

@@ -2,6 +2,7 @@ package correction
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,7 +14,7 @@ import (
 )
 
 // Proposals returns changed texts of a query that answer all findings, the best first. The best gives a figure for
-// each unit; the other keeps only the commonest unit.
+// each unit; the other keeps only the commonest unit of a single test.
 func Proposals(text string, options sqlparse.Options, q sqlparse.Query, findings []Finding) (texts []string) {
 	options.Dialect = cmp.Or(sqlparse.DialectOf(text), options.Dialect)
 	for _, keepsOneUnit := range []bool{false, true} {
@@ -78,7 +79,7 @@ func (p *proposal) showApart(outer *sqlparse.Select, f Finding, label string) {
 }
 
 func (p *proposal) keepCommonestUnit(f Finding) {
-	if counts := commonestFirst(f.Counts); len(counts) > 0 && counts[0].Unit != "" {
+	if counts := commonestFirst(f.Counts); len(counts) > 0 && counts[0].Unit != "" && !f.hasSeveralTests() {
 		p.Conditions = addOnce(p.Conditions, p.beside(f, f.Unit)+" = "+p.dialect.Quote(counts[0].Unit))
 	}
 }
@@ -117,7 +118,7 @@ func (p *proposal) chooseLimits(part any, value string, in context) {
 		switch n := node.(type) {
 		case *sqlparse.Column:
 			if in == computed && isColumn(n, value) {
-				p.replace(n.Pos, "LIMITS_AS("+p.source(n.Pos)+", 'half')")
+				p.replace(p.withQualifier(n.Pos), "LIMITS_AS("+p.source(p.withQualifier(n.Pos))+", 'half')")
 			}
 		case *sqlparse.Call:
 			if node != part {
@@ -142,7 +143,7 @@ func (p *proposal) chooseLimits(part any, value string, in context) {
 func (p *proposal) chooseInCall(c *sqlparse.Call, value string, in context) {
 	if function := map[string]string{">": "CERTAINLY_ABOVE", "<": "CERTAINLY_BELOW"}[c.Name]; function != "" {
 		if bound, ok := c.Args[1].(*sqlparse.Literal); ok && isColumn(c.Args[0], value) {
-			first := c.Args[0].Position()
+			first := p.withQualifier(c.Args[0].Position())
 			whole := sqlparse.Pos{Offset: first.Offset, Length: bound.Offset + bound.Length - first.Offset}
 			p.replace(whole, function+"("+p.source(first)+", "+p.source(bound.Pos)+")")
 			return
@@ -156,6 +157,14 @@ func (p *proposal) chooseInCall(c *sqlparse.Call, value string, in context) {
 		in = computed
 	}
 	p.chooseLimits(c.Args, value, in) // not its FILTER and OVER, whose columns are compared
+}
+
+var qualifierAtEnd = regexp.MustCompile("(?:(?:`[^`]+`|\"[^\"]+\"|[\\pL\\w$]+)\\.)+$")
+
+// withQualifier widens the position of a column, which is that of its own name, to the l. of l.value.
+func (p *proposal) withQualifier(at sqlparse.Pos) sqlparse.Pos {
+	n := len(qualifierAtEnd.FindString(p.text[:at.Offset]))
+	return sqlparse.Pos{Offset: at.Offset - n, Length: at.Length + n}
 }
 
 func (p *proposal) source(at sqlparse.Pos) string { return p.text[at.Offset : at.Offset+at.Length] }

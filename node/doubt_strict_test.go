@@ -7,7 +7,8 @@ import (
 	"github.com/assaydb/assay/planner"
 )
 
-const mixedMean = "SELECT AVG(value) AS mean FROM labs WHERE test = 'GLU'"
+// bareValues returns stored cells of two units without them.
+const bareValues = "SELECT value FROM labs WHERE test = 'GLU'"
 
 // inDriver runs a statement as a client that shows no warnings.
 func (s site) inDriver(sql string) error {
@@ -18,21 +19,21 @@ func (s site) inDriver(sql string) error {
 func TestStrictWarnings(t *testing.T) {
 	s := openQuietSite(t, nil).withResults().withUsers()
 	sam := s.as("sam")
-	s.must(sam.inDriver(mixedMean))
+	s.must(sam.inDriver(bareValues))
 	s.sql("ALTER ROLE steward WITH STRICT_WARNINGS ON")
 
 	for range 2 { // the second time, the answer is in the cache
-		s.expectCode(sam.inDriver(mixedMean), "doubtful-answer")
-		sam.warnsOf("mixed-units", map[string]bool{mixedMean: true})
+		s.expectCode(sam.inDriver(bareValues), "doubtful-answer")
+		sam.expect(bareValues, sam.accepting().sql(bareValues).rows, "mixed-units")
 	}
-	s.expectCode(sam.inDriver("CREATE TABLE means AS "+mixedMean), "doubtful-answer")
-	s.refuses("SELECT * FROM means", "unknown-table")
-	s.must(sam.inDriver("SELECT unit, AVG(value) FROM labs WHERE test = 'GLU' GROUP BY unit"))
-	s.must(sam.inDriver("EXPLAIN " + mixedMean))
-	s.must(s.as("ana").inDriver(mixedMean))
+	s.expectCode(sam.inDriver("CREATE TABLE bare AS "+bareValues), "doubtful-answer")
+	s.refuses("SELECT * FROM bare", "unknown-table")
+	s.must(sam.inDriver("SELECT unit, value FROM labs WHERE test = 'GLU'"))
+	s.must(sam.inDriver("EXPLAIN " + bareValues))
+	s.must(s.as("ana").inDriver(bareValues))
 
 	accepting := func(codes string) error {
-		return sam.inDriver("SET STATEMENT assay_accept = '" + codes + "' FOR " + mixedMean)
+		return sam.inDriver("SET STATEMENT assay_accept = '" + codes + "' FOR " + bareValues)
 	}
 	s.must(accepting("mixed-units"))
 	s.expectCode(accepting("mixed_units"), "bad-variable")
@@ -48,7 +49,7 @@ func TestStrictWarnings(t *testing.T) {
 	s.must(sam.inDriver("SELECT * FROM labs_standard"))
 
 	s.sql("ALTER ROLE steward WITH STRICT_WARNINGS OFF")
-	s.must(sam.inDriver(mixedMean))
+	s.must(sam.inDriver(bareValues))
 }
 
 func TestStrictWarningsOfAStudy(t *testing.T) {
@@ -56,16 +57,16 @@ func TestStrictWarningsOfAStudy(t *testing.T) {
 	spec.Members = []string{"dana", "ana"}
 	s.as("dana").apply(spec)
 	s.must(s.as("sam").approve())
-	s.must(s.as("dana").inDriver(mixedMean))
+	s.must(s.as("dana").inDriver(bareValues))
 
 	spec.StrictWarnings = true // it needs no new approval
 	s.as("dana").apply(spec)
 	for range 2 {
-		s.expectCode(s.as("dana").inDriver(mixedMean), "doubtful-answer")
-		s.as("dana").sql(mixedMean)
+		s.expectCode(s.as("dana").inDriver(bareValues), "doubtful-answer")
+		s.as("dana").sql(bareValues)
 	}
-	s.expectCode(s.as("ana").in("g").inDriver(mixedMean), "doubtful-answer")
-	s.must(s.as("ana").inDriver(mixedMean)) // with her own rights
+	s.expectCode(s.as("ana").in("g").inDriver(bareValues), "doubtful-answer")
+	s.must(s.as("ana").inDriver(bareValues)) // with her own rights
 }
 
 func TestAllColumnsOfATable(t *testing.T) {

@@ -134,7 +134,11 @@ func TestRefusalTellsNothingThatItsReaderMayNotRead(t *testing.T) {
 	s.sql("CREATE USER cy",
 		"CREATE SQL SECURITY DEFINER VIEW high AS SELECT id, patient FROM labs WHERE test = 'CRP' AND value > 4",
 		"CREATE SQL SECURITY DEFINER VIEW means AS SELECT test, AVG(value) AS mean FROM labs WHERE test = 'K' GROUP BY 1",
-		"GRANT SELECT ON high TO cy", "GRANT SELECT ON means TO cy",
+		"CREATE SQL SECURITY DEFINER VIEW mixed AS "+mixedMean,
+		"CREATE SQL SECURITY DEFINER VIEW whole AS SELECT test, value AS v, unit AS u FROM labs",
+		"CREATE SQL SECURITY DEFINER VIEW bare AS SELECT id, value FROM labs",
+		"GRANT SELECT ON high TO cy", "GRANT SELECT ON means TO cy", "GRANT SELECT ON mixed TO cy",
+		"GRANT SELECT ON whole TO cy", "GRANT SELECT ON bare TO cy",
 		"CREATE ROW POLICY few ON labs TO analyst USING (id <> 106)")
 	s.deliver("labs", "H2", "2025-01", "id,patient,test,value,unit\n200,P1,CRP,<7,mg/L\n")
 
@@ -145,9 +149,15 @@ func TestRefusalTellsNothingThatItsReaderMayNotRead(t *testing.T) {
 	// The view as a whole is refused, so that its reader cannot ask who has a limit.
 	cy := s.as("cy")
 	cy.expect("SELECT mean FROM means", "4.45000", "")
-	for _, patient := range []string{"P1", "P2"} {
-		doubts, text := cy.refusalOf("SELECT id FROM high WHERE patient = '" + patient + "'")
-		if strings.Contains(text, "CRP") || strings.Contains(text, "value\"") || doubts.Corrected != "" {
+	cy.expect("SELECT u, AVG(v) FROM whole WHERE test = 'GLU' GROUP BY 1", "mg/dL,90.00000 | mmol/L,5.00000", "")
+	cy.expect("SELECT AVG(v) FROM whole WHERE test = 'K'", "4.45000", "")
+	cy.expect("SELECT COUNT(*) FROM bare WHERE id IN (107, 108) AND value > 1", "2", "") // or it would tell of units
+	for _, sql := range []string{
+		"SELECT id FROM high WHERE patient = 'P1'", "SELECT id FROM high WHERE patient = 'P2'", "SELECT * FROM mixed",
+		"SELECT AVG(v) FROM whole WHERE test = 'GLU'",
+	} {
+		doubts, text := cy.refusalOf(sql)
+		if strings.Contains(text, "CRP") || strings.Contains(text, "value") || doubts.Corrected != "" {
 			t.Errorf("the refusal tells of the view's query: %s", text)
 		}
 	}

@@ -103,8 +103,10 @@ func (s *execution) judgeFigures(b *bind.Binder, doubts []doubt.Doubt) (rest []d
 			rest = append(rest, d)
 			continue
 		}
+		if found.hasEnoughOf(d) {
+			continue
+		}
 		switch d.Test = d.Test.Built(); {
-		case d.Minor && slices.Contains(found.accepts, d.Code):
 		case d.Test.Always(): // no probe can tell
 			rest = append(rest, d)
 		case d.Test.Holds(finds):

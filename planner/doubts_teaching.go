@@ -16,6 +16,8 @@ import (
 )
 
 const (
+	// maxFindings bounds the columns of a wide table that one refusal names.
+	maxFindings = 8
 	// maxTallied bounds the pairs of test and unit that a refusal chooses from.
 	maxTallied = 50_000
 	// maxCorrectedBytes is the length of the longest statement that gets a corrected one.
@@ -40,6 +42,13 @@ func (d *Doubts) add(w Warning, fact string) {
 	if !slices.Contains(d.accepts, w.Code) {
 		d.accepts = append(d.accepts, w.Code)
 	}
+}
+
+// hasEnoughOf reports whether a further doubt could add nothing to the refusal that its reader would want to read.
+func (d *Doubts) hasEnoughOf(next doubt.Doubt) bool {
+	return len(d.findings) >= maxFindings || slices.ContainsFunc(d.findings, func(f correction.Finding) bool {
+		return f.Code == next.Code && (next.Minor || f.Value == next.Figure.Value)
+	})
 }
 
 // refusal puts the way to accept the answer first, since drivers cut a message off after 512 bytes. A corrected
@@ -70,8 +79,11 @@ func (d *Doubts) refusal() error {
 // addFinding records a doubt about a figure that holds, with the counts of its rows.
 func (s *execution) addFinding(b *bind.Binder, to *Doubts, d doubt.Doubt) {
 	f := correction.Finding{Figure: *d.Figure, Code: d.Code}
-	if s.teaches() {
-		s.env.Steps.Try(func() { f.Counts = s.tally(b, d.Figure.Tally()) })
+	if tree := d.Figure.Tally(); tree == nil {
+		d.Message = "results that come through a view with its owner's rights give cause for " + d.Code +
+			"; its owner sees the details by running its query"
+	} else if s.teaches() {
+		s.env.Steps.Try(func() { f.Counts = s.tally(b, tree) })
 	}
 	to.findings = append(to.findings, f)
 	to.add(Warning{Code: d.Code, Message: d.Message}, correction.Describe(f))
@@ -80,11 +92,8 @@ func (s *execution) addFinding(b *bind.Binder, to *Doubts, d doubt.Doubt) {
 // teaches reports whether somebody will read the details of a refusal.
 func (s *execution) teaches() bool { return s.req.Caller == nil && !s.isProposal }
 
-// tally runs a plan of doubt.Tally, which may be nil. A refusal stands without its counts, so errors are dropped.
+// tally runs a plan of doubt.Tally. A refusal stands without its counts, so errors are dropped.
 func (s *execution) tally(b *bind.Binder, tree logical.Node) (counts []correction.Count) {
-	if tree == nil {
-		return nil
-	}
 	probe := s.untraced()
 	probe.rollupUse = rollupsForProbes
 	plan, err := probe.optimize(b, &logical.Limit{Input: tree, Count: maxTallied})

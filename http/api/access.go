@@ -211,7 +211,7 @@ type Limits struct {
 	ScanBytesPerDay   int64 `json:"scan_bytes_per_day,omitempty"`
 	ScanBytesPerMonth int64 `json:"scan_bytes_per_month,omitempty"`
 
-	// StrictWarnings turns the warnings about units, limits and words into errors for clients that show no warnings.
+	// StrictWarnings refuses values without their unit, sign or word to clients that show no warnings.
 	StrictWarnings bool `json:"strict_warnings,omitempty"`
 }
 

@@ -10,7 +10,7 @@ const (
 	CacheHeader        = "Assay-Cache"
 	SessionHeader      = "Assay-Session"
 	StudyHeader        = "Assay-Study"    // the request has only the role of this study
-	WarningsHeader     = "Assay-Warnings" // "shown" if the client shows warnings, which are then never errors
+	WarningsHeader     = "Assay-Warnings" // "shown" if the client shows warnings, so that strict warnings do not apply
 	DialectHeader      = "Assay-Dialect"  // replaces the user's, for a program that writes its own SQL
 	FromHeader         = "Assay-From"     // the console's page, for the history of queries
 	WarningHeader      = "Assay-Warning"  // also a trailer

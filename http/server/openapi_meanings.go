@@ -93,7 +93,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"database":            {text: "the database of the table names that the statement does not qualify"},
 	"listTables database": {text: "list only the tables of this database"},
 	"dialect":             {"the SQL dialect whose meaning the statement has", []string{"mysql", "athena"}},
-	"accept":              {text: "the warnings that strict warnings let pass, by their codes and separated by commas"},
+	"accept":              {text: "the doubts that only warn instead of refusing, by their codes and separated by commas"},
 	"doubles":             {"give decimals as doubles, with which data frames can calculate", switchValues},
 	"layout":              {text: "arrange a CSV, TSV or Excel file by the layout that putLayout has returned"},
 	"download": {
@@ -222,7 +222,7 @@ var headerMeanings = map[string]parameterMeaning{
 	"Assay-Footer": {
 		text: "a random text; a streamed result then ends with the byte 0x1E, that text and the trailers in JSON",
 	},
-	"Assay-Warnings": {"the client shows warnings, so strict warnings do not refuse its answers", []string{"shown"}},
+	"Assay-Warnings": {"the client shows warnings, so strict warnings do not apply", []string{"shown"}},
 	"Assay-Study":    {text: "the study under whose rights the request runs"},
 	"Content-Digest": {
 		text: "a digest of the body as sent, such as sha-256=:BASE64: (RFC 9530); a body that differs is refused",

@@ -55,6 +55,7 @@ func (b *tableBinder) noteUnits(t *schema.Table, a Access) error {
 	}
 
 	meaning := units.MeaningOf(snap, t)
+	hasMeaning := len(meaning.Results) > 0 || meaning.Mapping
 	meaning.Results = slices.DeleteFunc(meaning.Results, func(r measure.Result) bool {
 		return a.Hidden[t.Columns[r.Value].ID]
 	})
@@ -69,7 +70,8 @@ func (b *tableBinder) noteUnits(t *schema.Table, a Access) error {
 			}
 		}
 	}
-	if len(meaning.Results) > 0 || meaning.Mapping {
+	// The owner of a view may see columns that are hidden where the reader names the table itself.
+	if _, known := b.totals.units[t]; hasMeaning && (!known || !b.catalog.borrowed) {
 		b.totals.units[t] = meaning
 	}
 	return measure.CheckStored(snap, t)

@@ -49,8 +49,6 @@ func (t *tracer) traceLabel(n logical.Node, column int) (_ logical.Node, at int,
 	switch n := n.(type) {
 	case *logical.Scan, *logical.Values:
 		return n, -1, true
-	case *logical.Barrier:
-		return n, -1, n.View != "" // its reader may know nothing of its tables
 	case *logical.Distinct:
 		all := logical.Identity(n)
 		groups := &logical.Aggregate{Input: n.Input, Keys: all.Exprs, Names: all.Names}

@@ -127,6 +127,9 @@ func (r *results) beginAt(n logical.Node) bool {
 // labelOf returns the reported.LabelOf for the unit, test or name of values. It is NULL only where they are.
 func (c *checker) labelOf(label role) func(logical.Node, int) expr.Expr {
 	return func(n logical.Node, column int) expr.Expr {
+		if view, ok := n.(*logical.Barrier); ok && c.concealing[view.View] {
+			return &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)}
+		}
 		for _, r := range slices.Concat(c.resultsAt(n), c.passedByView(n)) {
 			if r.Value != column {
 				continue

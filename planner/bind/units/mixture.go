@@ -137,6 +137,7 @@ func Check(
 	n logical.Node, leaves bool, tables map[*schema.Table]Meaning, companions reported.Tables,
 ) (doubts []doubt.Doubt) {
 	c := &checker{tables: tables, companions: companions, budget: companions.Budget(), inputs: map[logical.Node]*rows{}}
+	c.borrowed, c.concealing = map[logical.Node]bool{}, map[string]bool{}
 	out := c.visit(n)
 	c.checkComparisons(out)
 	if leaves {
@@ -149,6 +150,9 @@ func Check(
 
 	messages := map[wording]string{}
 	messageOf := func(m mixture) string {
+		if m.of != nil && c.borrowed[m.of.node] {
+			return borrowedMessage
+		}
 		key := wording{m.role, m.verb, m.of}
 		if messages[key] == "" {
 			messages[key] = m.message()
@@ -156,14 +160,17 @@ func Check(
 		return messages[key]
 	}
 
-	c.mixtures = slices.DeleteFunc(c.mixtures, func(m mixture) bool { return m.tally != nil && m.tally.shown })
-	isRaised := map[string]bool{}
+	c.mixtures = slices.DeleteFunc(c.mixtures, func(m mixture) bool {
+		return m.tally != nil && m.tally.shown || m.verb == returned && messageOf(m) == borrowedMessage
+	})
 	for _, how := range []verb{aggregated, compared, combined, grouped, returned} {
+		isRaised := map[string]bool{}
 		for _, m := range c.mixtures {
 			if m.verb != how || isRaised[messageOf(m)] {
 				continue
 			}
 			d := doubt.Doubt{Code: doubt.MixedUnits, Message: messageOf(m), Minor: how != aggregated && how != compared}
+			d.Minor = d.Minor || d.Message == borrowedMessage // a dry run must not tell what the view computes
 			if how != returned {
 				d.Figure = c.figure(n, m.of)
 			}
@@ -222,6 +229,10 @@ func (c *checker) checkColumns(n logical.Node, in rows) {
 		}
 	}
 }
+
+// borrowedMessage names nothing, because the reader may know nothing of the view's tables.
+const borrowedMessage = "results that come through a view with its owner's rights have several units; " +
+	"group by the unit if the view has it, or ask its owner, who sees the details by running its query"
 
 // wording has all that the message of a mixture depends on.
 type wording struct {

@@ -18,6 +18,31 @@ type checker struct {
 	budget     *steps.Budget
 	mixtures   []mixture
 	inputs     map[logical.Node]*rows // see rowsAt
+
+	viewDepth  int                   // how many views with their owners' rights enclose the visited node
+	borrowed   map[logical.Node]bool // the nodes within such views
+	concealing map[string]bool       // the names of those that return a value without its labels
+}
+
+// visitBorrowed checks the figures that a view with its owner's rights computes. A value that leaves it is followed
+// only beside its test and unit, since a reader's probes would otherwise tell which rows agree in those.
+func (c *checker) visitBorrowed(view *logical.Barrier) rows {
+	c.viewDepth++
+	out := c.visit(view.Input)
+	c.viewDepth--
+
+	shown := labelsIn(out.columns...)
+	isConcealed := func(o origin) bool {
+		return !o.isLabel() && (o.of == nil || !o.hasUnitIn(shown) || o.of.Test >= 0 && !o.hasIn(test, shown))
+	}
+	out.nodes, out.columns = []logical.Node{view}, slices.Clone(out.columns)
+	for i, origins := range out.columns {
+		out.columns[i] = slices.DeleteFunc(slices.Clone(origins), isConcealed)
+		if hasValue(origins) && !hasValue(out.columns[i]) {
+			c.concealing[view.View] = true
+		}
+	}
+	return out
 }
 
 // visit returns the rows of a plan. Its lists of columns and of fixed origins may be those that sites below still read,
@@ -25,9 +50,11 @@ type checker struct {
 func (c *checker) visit(n logical.Node) rows {
 	logical.ChargeNode(c.budget, n)
 	out := rows{nodes: []logical.Node{n}, budget: c.budget}
-	if b, ok := n.(*logical.Barrier); ok && b.View != "" { // its reader may know nothing of its tables
-		out.columns = make([][]origin, logical.Width(n))
-		return out
+	if b, ok := n.(*logical.Barrier); ok && b.View != "" {
+		return c.visitBorrowed(b)
+	}
+	if c.viewDepth > 0 {
+		c.borrowed[n] = true
 	}
 
 	in := rows{nodes: n.Inputs(), budget: c.budget}

@@ -87,7 +87,7 @@ func (c commands) setLimits() *cobra.Command {
 	for _, f := range limitFields(&api.Limits{}) {
 		cmd.Flags().String(f.name, "", f.usage)
 	}
-	strict := cmd.Flags().Bool(strictFlag, false, "refuse doubtful answers to clients that show no warnings")
+	strict := cmd.Flags().Bool(strictFlag, false, "refuse values without their unit or sign where no warning shows")
 
 	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
 		rules, err := client.List[api.LimitRule](ctx, server, "/v1/limits")

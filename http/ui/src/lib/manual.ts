@@ -42,6 +42,6 @@ export const SETUP_PAGES: Record<string, string> = {
 };
 
 export const CONTENTS_PAGE = "/docs/";
-export const WARNINGS_PAGE = "/docs/sql#warnings";
+export const WARNINGS_PAGE = "/docs/sql#doubtful-figures";
 
 export const errorPage = (code: string) => `/docs/errors#${encodeURIComponent(code)}`;

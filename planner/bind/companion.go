@@ -231,7 +231,7 @@ func (b *exprBinder) bindColumn(c clause, e *sqlparse.Column) (expr.Expr, error)
 	return b.names.companionOf(reported.Companion, value, role), nil
 }
 
-// bindReported binds CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED.
+// bindReported binds CERTAINLY_ABOVE, CERTAINLY_BELOW, AS_REPORTED and LIMITS_AS.
 func (b *exprBinder) bindReported(c clause, e *sqlparse.Call) (expr.Expr, error) {
 	args, err := b.bindExprs(c, e.Args)
 	if err != nil {

@@ -184,6 +184,9 @@ func resultFunctions() []Info {
 			"Whether the result is a measurement above x, or a limit that allows only such values; NULL for a word."),
 		entry("certainly_below", "column, x",
 			"Whether the result is a measurement below x, or a limit that allows only such values; NULL for a word."),
+		entry("limits_as", "column, method",
+			"The result as a plain number. One below a limit x counts as x, x/2 or 0 if method is 'limit', 'half' or "+
+				"'zero'. One above a limit x counts as x."),
 	}
 }
 

@@ -30,6 +30,9 @@ func (t *tracer) carry(e expr.Expr, in *inputs, fallback expr.Expr) expr.Expr {
 	if t.role == labelRole {
 		return t.computedLabel(e, in)
 	}
+	if isCall(e, numberMarker) {
+		return t.carryNumber(e.Args()[0], in)
+	}
 	if operand := monotoneOperand(e); operand != nil {
 		companion := t.carry(operand, in, fallback)
 		if companion != nil && t.role == schema.ComparatorRole && rounds(e) {

@@ -269,6 +269,10 @@ func (c *checker) origins(e expr.Expr, in [][]origin) (out []origin) {
 			out = merge(out, in[i])
 		}
 		out = slices.DeleteFunc(out, func(o origin) bool { return o.base })
+	case isCall(e, numberMarker):
+		out = slices.DeleteFunc(asComputed(c.origins(e.Args()[0], in)), func(o origin) bool {
+			return o.role == schema.ComparatorRole
+		})
 	case isCondition:
 		use := compared
 		if isCall(e, "is null", "is not null") {

@@ -7,7 +7,7 @@
 // last markers, so the optimizer and other nodes see only ordinary expressions.
 //
 //	marker.go     the markers
-//	function.go   CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED
+//	function.go   CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED; substitute.go has LIMITS_AS
 //	target.go     splitting an assigned value among a column and its companions
 //	resolve.go    Resolve; trace.go follows a value through plan nodes, carry.go through expressions
 //	pick.go       the companions of ARG_MAX, LAG and the like; align.go keeps the parts of one result together

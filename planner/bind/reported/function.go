@@ -12,15 +12,22 @@ import (
 
 // IsFunction reports whether Expand binds the function with this lower-case name.
 func IsFunction(name string) bool {
-	return name == "certainly_above" || name == "certainly_below" || name == "as_reported" ||
+	return name == "certainly_above" || name == "certainly_below" || name == "as_reported" || name == "limits_as" ||
 		name == sqlparse.MissingTest || name == sqlparse.ResultText
 }
 
 // Marker is Companion, or a variant of it.
 type Marker func(value expr.Expr, role schema.Role) expr.Expr
 
-// Expand binds a function of whole values. find applies a marker in the query to which a value belongs.
-func Expand(name string, args []expr.Expr, find func(Marker, expr.Expr, schema.Role) expr.Expr) (expr.Expr, error) {
+// Finder applies a marker in the query to which a value belongs.
+type Finder func(Marker, expr.Expr, schema.Role) expr.Expr
+
+// Expand binds a function of whole values.
+func Expand(name string, args []expr.Expr, find Finder) (expr.Expr, error) {
+	if name == "limits_as" {
+		return limitsAs(args, find)
+	}
+
 	const sign, word = schema.ComparatorRole, schema.TextRole
 	var b builder
 	var out expr.Expr

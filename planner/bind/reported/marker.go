@@ -14,6 +14,7 @@ import (
 const (
 	companionMarker = "companion of" // (value, role), and a fallback if the companion may be lost
 	wholeMarker     = "whole value"  // (e): e accounts for the companions of what it reads
+	numberMarker    = "plain number" // (e): the query has said how the limits in e count
 )
 
 // Companion returns the comparator or text of a value. Resolve fails if the value has lost it, as SQRT(crp) has.
@@ -51,7 +52,7 @@ func Strip(n logical.Node) logical.Node {
 func StripExpr(e expr.Expr) expr.Expr {
 	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
 		switch {
-		case isCall(x, wholeMarker):
+		case isCall(x, wholeMarker, numberMarker):
 			return x.Args()[0]
 		case isCall(x, companionMarker):
 			return nullText()

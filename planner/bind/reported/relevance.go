@@ -134,6 +134,10 @@ func (r *relevance) ofNode(e expr.Expr, use Use) expr.Expr {
 	switch {
 	case isCall(e, "is null", "is not null"):
 		use = counted
+	case isCall(e, numberMarker) && r.role == schema.ComparatorRole:
+		use = Deferred
+	case isCall(e, numberMarker) && use == Returned:
+		use = aggregated
 	case r.role == schema.ComparatorRole && isCall(e, "<", "<=", ">", ">=", "=", "<>", "<=>"):
 		terms, use = []expr.Expr{r.turns(e.(*expr.Call), 0), r.turns(e.(*expr.Call), 1)}, Deferred
 	case e.Type().Kind == schema.Boolean:

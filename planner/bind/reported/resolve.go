@@ -67,8 +67,8 @@ func resolveNode(n logical.Node, tables Tables) (logical.Node, error) {
 		if t.lost && fallback == nil && err == nil {
 			err = errs.New(errs.Meaning, "companions-lost",
 				"%s is computed or grouped without its limits and words, so they are unknown", expr.Format(args[0])).
-				WithHint("use CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED on the column itself, before it is " +
-					"computed with or passes GROUP BY, DISTINCT or UNION")
+				WithHint("use CERTAINLY_ABOVE, CERTAINLY_BELOW, AS_REPORTED and LIMITS_AS on the column itself, " +
+					"before it is computed with or passes GROUP BY, DISTINCT or UNION")
 		}
 		return cmp.Or(out, nullText())
 	}

@@ -37,7 +37,7 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 		},
 		{
 			"SELECT id FROM labs WHERE test = 'GLU' ORDER BY value DESC LIMIT 1", "GLU has",
-			"SELECT id FROM labs WHERE test = 'GLU' AND unit = 'mg/dL' ORDER BY value DESC LIMIT 1", "108",
+			"SELECT id FROM labs WHERE test = 'GLU' AND unit IN ('mg/dL', 'mg/dl') ORDER BY value DESC LIMIT 1", "108",
 		},
 		{
 			"SELECT ROUND(AVG(value), 2) FROM labs WHERE test = 'CRP'", "CRP has 1 reported limit",

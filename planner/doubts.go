@@ -24,8 +24,8 @@ const (
 	maxProbes       = 96
 )
 
-// probeSteps is the part of the planning budget that building and planning the probes of warnings may take. A doubt
-// that would need more is taken to hold as well.
+// probeSteps is the part of the planning budget that building and planning probes may take: those of all warnings
+// together, or those of one refusal. A warning that would need more is given as well.
 const probeSteps = steps.Limit / 6
 
 // probingBinder is executingBinder for a tree whose plan will decide on its doubts.
@@ -87,16 +87,9 @@ func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 }
 
 // judgeFigures refuses the statement if the doubt about one of its figures holds. It returns the doubts that can only
-// warn. A refusal must not rest on a probe that was skipped, so these get a budget of their own and run to their end.
+// warn.
 func (s *execution) judgeFigures(b *bind.Binder, doubts []doubt.Doubt) (rest []doubt.Doubt, err error) {
 	defer s.env.Steps.BeginApart().End(&err)
-	finds := func(probe logical.Node) (found bool) {
-		if err == nil {
-			found, err = s.runProbe(b, probe, unlimited)
-		}
-		return found
-	}
-
 	var found Doubts
 	for _, d := range doubts {
 		if d.Figure == nil || !s.mayRefuse(d.Code) {
@@ -106,16 +99,52 @@ func (s *execution) judgeFigures(b *bind.Binder, doubts []doubt.Doubt) (rest []d
 		if found.hasEnoughOf(d) {
 			continue
 		}
-		switch d.Test = d.Test.Built(); {
-		case d.Test.Always(): // no probe can tell
-			rest = append(rest, d)
-		case d.Test.Holds(finds):
+
+		switch verdict, err := s.judge(b, d); {
+		case err != nil:
+			return nil, err
+		case verdict == isWrong:
 			s.addFinding(b, &found, d)
-		default:
+		case verdict == isRight:
 			s.footprint.read.verdicts[d.Message] = false
+		default:
+			rest = append(rest, d)
 		}
 	}
-	return rest, cmp.Or(err, s.refuse(&found))
+	return rest, s.refuse(&found)
+}
+
+// verdict is what the rows of a statement say of a figure.
+type verdict uint8
+
+const (
+	isUnexamined verdict = iota // no probe could be built, which is no reason to refuse
+	isRight
+	isWrong
+)
+
+// judge runs the probes of a doubt to their end, however much they read. If a statement is too complex for the exact
+// probes, the verdict is that of the coarse one before them, which has found doubtful rows among the statement's own.
+func (s *execution) judge(b *bind.Binder, d doubt.Doubt) (v verdict, err error) {
+	s.env.Steps.TryWithin(probeSteps, func() {
+		test := d.Test.Built()
+		if test.Always() {
+			return
+		}
+		holds := test.Holds(func(probe logical.Node) (found bool) {
+			if err == nil {
+				found, err = s.runProbe(b, probe, unlimited)
+			}
+			if found {
+				v = isWrong
+			}
+			return found
+		})
+		if v = isRight; holds {
+			v = isWrong
+		}
+	})
+	return v, err
 }
 
 func (s *execution) releasePermit() {

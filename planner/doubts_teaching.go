@@ -79,14 +79,19 @@ func (d *Doubts) refusal() error {
 // addFinding records a doubt about a figure that holds, with the counts of its rows.
 func (s *execution) addFinding(b *bind.Binder, to *Doubts, d doubt.Doubt) {
 	f := correction.Finding{Figure: *d.Figure, Code: d.Code}
-	if tree := d.Figure.Tally(); tree == nil {
-		d.Message = "results that come through a view with its owner's rights give cause for " + d.Code +
-			"; its owner sees the details by running its query"
-	} else if s.teaches() {
-		s.env.Steps.Try(func() { f.Counts = s.tally(b, tree) })
-	}
+	message := "results that come through a view with its owner's rights give cause for " + d.Code +
+		"; its owner sees the details by running its query"
+	s.env.Steps.Try(func() {
+		tree := d.Figure.Tally()
+		if tree == nil {
+			return
+		}
+		if message = d.Message; s.teaches() {
+			f.Counts = s.tally(b, tree)
+		}
+	})
 	to.findings = append(to.findings, f)
-	to.add(Warning{Code: d.Code, Message: d.Message}, correction.Describe(f))
+	to.add(Warning{Code: d.Code, Message: message}, correction.Describe(f))
 }
 
 // teaches reports whether somebody will read the details of a refusal.

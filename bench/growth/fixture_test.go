@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // database is a node with the table labs, as assay table create recommends it, and a small table t without any rule.
@@ -113,7 +114,22 @@ func (db database) run(ctx context.Context, sql string) answer {
 	return db.send(ctx, &planner.Request{SQL: sql, Cache: "bypass"})
 }
 
-func (db database) send(ctx context.Context, req *planner.Request) (a answer) {
+// send returns the answer of a statement, which it accepts if it is refused as doubtful. Both attempts must be cheap.
+func (db database) send(ctx context.Context, req *planner.Request) answer {
+	first := db.sendOnce(ctx, req)
+	if e := errs.As(first.err); e == nil || e.Code != "doubtful-answer" {
+		return first
+	}
+	req.Accept = planner.AcceptAll
+	a := db.sendOnce(ctx, req)
+	a.allocated = max(a.allocated, first.allocated)
+	if a.err == nil && a.warnings == "" {
+		a.err = first.err
+	}
+	return a
+}
+
+func (db database) sendOnce(ctx context.Context, req *planner.Request) (a answer) {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	defer func() {

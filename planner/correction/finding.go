@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/storage/plural"
@@ -56,7 +57,7 @@ func describeUnits(f Finding) string {
 		if c.Unit == "" {
 			return plural.Count(c.Rows, "result") + " without a unit"
 		}
-		return fmt.Sprintf("%s in %.40s", plural.Count(c.Rows, "result"), c.Unit)
+		return plural.Count(c.Rows, "result") + " in " + label(c.Unit)
 	}
 
 	for _, c := range counts {
@@ -67,7 +68,15 @@ func describeUnits(f Finding) string {
 	return list(counts, "test", func(c Count) string { return f.nameOf(c) + " has " + inUnit(c) })
 }
 
-func (f Finding) nameOf(c Count) string { return fmt.Sprintf("%.40s", cmp.Or(c.Test, f.Value)) }
+func (f Finding) nameOf(c Count) string { return label(cmp.Or(c.Test, f.Value)) }
+
+// label shortens what a hospital has sent, and quotes it if a terminal would act on it.
+func label(text string) string {
+	if strings.ContainsFunc(text, unicode.IsControl) {
+		return fmt.Sprintf("%.40q", text)
+	}
+	return fmt.Sprintf("%.40s", text)
+}
 
 func (f Finding) hasSeveralTests() bool {
 	return slices.ContainsFunc(f.Counts, func(c Count) bool { return c.Test != f.Counts[0].Test })

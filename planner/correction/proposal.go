@@ -79,9 +79,19 @@ func (p *proposal) showApart(outer *sqlparse.Select, f Finding, label string) {
 }
 
 func (p *proposal) keepCommonestUnit(f Finding) {
-	if counts := commonestFirst(f.Counts); len(counts) > 0 && counts[0].Unit != "" && !f.hasSeveralTests() {
-		p.Conditions = addOnce(p.Conditions, p.beside(f, f.Unit)+" = "+p.dialect.Quote(counts[0].Unit))
+	if len(f.Counts) == 0 || f.hasSeveralTests() {
+		return
 	}
+	unit := commonestFirst(f.Counts)[0].Unit
+	if unit == "" || label(unit) != unit {
+		return
+	}
+
+	condition := " = " + p.dialect.Quote(unit)
+	if strings.Contains(unit, "L") { // the counts have both spellings of the litre as one
+		condition = " IN (" + p.dialect.Quote(unit) + ", " + p.dialect.Quote(strings.ReplaceAll(unit, "L", "l")) + ")"
+	}
+	p.Conditions = addOnce(p.Conditions, p.beside(f, f.Unit)+condition)
 }
 
 // beside spells the name of another column of the doubted value's table, with the qualifier that the value has.

@@ -131,8 +131,8 @@ func (t *Tour) queries() []query {
 			"FROM labs JOIN tests USING (test) GROUP BY 1 ORDER BY 3 DESC, 1 LIMIT 5",
 	}, {
 		"Glucose at the hospital that has changed its unit, as delivered",
-		"SELECT _period, ROUND(AVG(value), 1) AS mean FROM labs WHERE test = 'GLU' AND " +
-			aroundChange + " ORDER BY 1",
+		"SELECT _period, unit, ROUND(AVG(value), 1) AS mean FROM labs WHERE test = 'GLU' AND " +
+			aroundChange + ", 2 ORDER BY 1",
 	}, {
 		"The same in the standard unit",
 		"SELECT _period, unit_std, ROUND(AVG(value_std), 1) AS mean FROM labs_standard WHERE code_std = 'GLU' AND " +

@@ -66,14 +66,15 @@ func (d *Doubts) refusal() error {
 		reasons = append(reasons, reason)
 	}
 
+	codes := strings.Join(d.accepts, ",")
 	e := errs.New(errs.Meaning, "doubtful-answer", "the answer is doubtful (SET assay_accept = '%s' accepts it): %s",
-		strings.Join(d.accepts, ","), strings.Join(reasons, "; and "))
+		codes, strings.Join(reasons, "; and ")).
+		WithHint("change the query, or begin it with /* assay_accept=%s */", codes)
 	e.Cause = d
 	if d.Corrected != "" {
-		e.Detail += ". Run this instead: " + d.Corrected
-		return e
+		e.Detail, e.Hint = e.Detail+". Run this instead: "+d.Corrected, ""
 	}
-	return e.WithHint("change the query, or begin it with /* assay_accept=%s */", strings.Join(d.accepts, ","))
+	return e
 }
 
 // addFinding records a doubt about a figure that holds, with the counts of its rows.

@@ -44,7 +44,7 @@ type Request struct {
 	// HidesWarnings says that the client shows no warnings. If the caller's warnings are strict, a cell without its
 	// unit or sign is then refused like a doubtful figure.
 	HidesWarnings bool
-	// Accept has the codes of the doubts that are only warnings, separated by commas. The session and the text add theirs.
+	// Accept has the codes of the doubts that are only warnings, separated by commas. See acceptedCodes.
 	Accept string
 	// Deferred postpones the queue, the budget's reservation and the run until the first Next, for a caller that may
 	// have the rows of this Result.Version already.

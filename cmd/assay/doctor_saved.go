@@ -42,26 +42,27 @@ type savedStatement struct {
 // checkSaved lists the saved statements that are refused or, on a cluster of version 0.6, will be refused or change.
 func checkSaved(ctx context.Context, c *client.Client) (all []finding) {
 	const advice = "run it, and mend it as its error or its warning says"
-	statements, began := savedStatements(ctx, c), time.Now()
-	for _, st := range statements {
-		switch codes, isCertain := doubtsOf(ctx, c, st.Statement, time.Since(began) < maxTimeOfTries); {
+	began := time.Now()
+	for _, st := range savedStatements(ctx, c) {
+		switch codes, isSure := doubtsOf(ctx, c, st.Statement, time.Since(began) < maxTimeOfTries); {
 		case len(codes) == 0:
-		case isCertain:
-			all = append(all, todo("saved SQL", advice, "%s is refused or changes: %s", st.name, strings.Join(codes, ", ")))
+		case isSure:
+			all = append(all, todo("saved SQL", advice, "%s is refused or changes: %s",
+				st.name, strings.Join(codes, ", ")))
 		default:
 			all = append(all, todo("saved SQL", advice, "%s was not run, and is refused if its rows give cause: %s",
 				st.name, strings.Join(codes, ", ")))
 		}
 	}
 	if len(all) == 0 {
-		return []finding{passed("saved SQL", "none of the %d statements that you may read is doubtful", len(statements))}
+		return []finding{passed("saved SQL", "no statement that you may read is doubtful")}
 	}
 	return all
 }
 
 // doubtsOf returns the codes for which a statement is refused or changes. A statement that fails for another reason,
 // such as a table that the caller may not read, has none.
-func doubtsOf(ctx context.Context, c *client.Client, st client.Statement, mayRun bool) (codes []string, isCertain bool) {
+func doubtsOf(ctx context.Context, c *client.Client, st client.Statement, mayRun bool) (codes []string, isSure bool) {
 	st.Format, st.DryRun = "json", true
 	var body bytes.Buffer
 	if _, err := c.Run(ctx, st, &body); err != nil {

@@ -240,7 +240,7 @@ func (h *labHistory) change(request string) {
 
 func (h *labHistory) check() {
 	query := "POST /v1/sql?format=csv&tz=" + oneOf(h.rand, "UTC", "America/Los_Angeles", "Pacific/Auckland") + " SELECT "
-	h.must(query + "SUM(value * value) FROM " + h.table)
+	h.must(query + "/* assay_accept=limits-as-values,words-as-null */ SUM(value * value) FROM " + h.table)
 	records, err := csv.NewReader(strings.NewReader(h.must(query + "*, DATE(taken) AS day FROM " + h.table))).ReadAll()
 	noError(h.t, err)
 

@@ -138,7 +138,8 @@ func TestDoubtfulAnswersReachEveryClient(t *testing.T) {
 	n := startStudy(t)
 	const mean = "SELECT AVG(value) AS mean FROM study_sugar.labs WHERE test = 'GLU' AND value__comparator IS NULL"
 	for query, want := range map[string]string{
-		"":                                   "doubtful-answer",
+		"":                                   `"corrected_sql":"SELECT AVG(value) AS mean, unit FROM`,
+		"format=csv":                         `"found":"GLU has 20 results in mg/dL, 20 results in mmol/L"`,
 		"accept=units":                       "bad-parameter",
 		"accept=mixed-units&doubles=perhaps": "bad-parameter",
 		"accept=mixed-units&doubles=true":    `"type":"DOUBLE"}],"rows":[[50.2]`,
@@ -162,7 +163,10 @@ func TestDoubtfulAnswersReachEveryClient(t *testing.T) {
 
 	command := n.http(t)
 	command.ShowsWarnings = true
-	_, err := command.Run(t.Context(), client.Statement{SQL: mean}, io.Discard)
+	if _, err := command.Run(t.Context(), client.Statement{SQL: mean}, io.Discard); err == nil {
+		t.Error("a client that shows warnings gets the mean")
+	}
+	_, err := command.Run(t.Context(), client.Statement{SQL: "SELECT value FROM study_sugar.labs"}, io.Discard)
 	noError(t, err)
 }
 

@@ -65,7 +65,7 @@ func (n *mysqlNode) testTemporary(t *testing.T) {
 	defer n.admin(t, "DROP TABLE limited")
 	c.affects(2, "CREATE TEMPORARY TABLE kept AS SELECT crp FROM limited")
 	c.returns(c.text("SELECT AS_REPORTED(crp) FROM limited ORDER BY crp"), "SELECT AS_REPORTED(crp) FROM kept ORDER BY crp")
-	c.text("SELECT AVG(crp) FROM kept")
+	c.text("SELECT crp FROM kept")
 	c.mentions("crp", "SHOW WARNINGS")
 
 	status, body := n.post(t, "/v1/sql", "CREATE TEMPORARY TABLE t (a INT)")

@@ -56,7 +56,7 @@ var innerFloors = map[string][]string{
 		"bind/diag naming operator/grouping operator/sorting",
 		"bind/literal cohort operator/pipeline",
 		"bind/function bind/reported decorrelate scatter",
-		"bind/units",
+		"bind/units correction",
 		"bind",
 		"guard",
 		"accounts exposure store",

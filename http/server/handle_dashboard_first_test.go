@@ -134,9 +134,8 @@ func TestFirstDashboardOfPartlyMappedResults(t *testing.T) {
 		"code_best = '2160-0'": "mixed-units", "code_best = 'K'": "", "unit_best = 'mg'": "",
 	} {
 		_, a := c.filtered("analyst", "SELECT AVG(value_best) FROM chem_standard WHERE "+where, `"filters":[]`)
-		warnings := strings.Join(a.header.Values(api.WarningHeader), "; ")
-		if regexp.MustCompile(`mixed-\w+`).FindString(warnings) != want {
-			t.Errorf("%s warns %q", where, warnings)
+		if regexp.MustCompile(`mixed-\w+`).FindString(a.body) != want {
+			t.Errorf("%s gives %s", where, a.body)
 		}
 	}
 

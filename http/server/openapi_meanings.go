@@ -93,7 +93,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"database":            {text: "the database of the table names that the statement does not qualify"},
 	"listTables database": {text: "list only the tables of this database"},
 	"dialect":             {"the SQL dialect whose meaning the statement has", []string{"mysql", "athena"}},
-	"accept":              {text: "the doubts that only warn instead of refusing, by their codes and separated by commas"},
+	"accept":              {text: "the doubts that warn instead of refusing, by their codes and separated by commas"},
 	"doubles":             {"give decimals as doubles, with which data frames can calculate", switchValues},
 	"layout":              {text: "arrange a CSV, TSV or Excel file by the layout that putLayout has returned"},
 	"download": {

@@ -117,7 +117,7 @@ func Unmapped(root logical.Node, budget *steps.Budget) (doubts []doubt.Doubt) {
 			return doubt.Tally(among(followViews(root, budget, standardView.ofKnownTests), isUsed))
 		}
 		doubts = append(doubts, doubt.Doubt{
-			Code: doubt.Unmapped, Message: "any results in a unit that is not mapped are missing from their test" + advice,
+			Code: doubt.Unmapped, Message: "any results in an unmapped unit are missing from their test" + advice,
 			Test: test(isUsed, standardView.ofKnownTests), Figure: &doubt.Figure{Tally: tally},
 		})
 	}

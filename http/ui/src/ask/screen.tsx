@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { isStudyCount } from "../api/names";
+import { accepting } from "../api/statement";
 import type { Query, Statement, Warning } from "../api/types";
 import { cellLabel } from "../charts/labels";
 import type { Picked } from "../charts/spec";
@@ -224,7 +225,8 @@ interface AnswerProps extends Editing {
 }
 
 function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
-  const sql = toSQL(fitted, scope);
+  const sqlOf = (asked: Question) => accepting(toSQL(asked, scope), asked.mixUnits ? "mixed-units" : "");
+  const sql = sqlOf(fitted);
   const outputs = outputsOf(fitted, scope);
 
   const tests = question.filters.filter((filter) => picksTests(scope, filter) && isComplete(filter, scope.table));
@@ -275,7 +277,7 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
       <LiveResult
         key={sql}
         statement={{ sql }}
-        unlimited={hasScreenLimit(question) ? toSQL({ ...fitted, limit: undefined }, scope) : undefined}
+        unlimited={hasScreenLimit(question) ? sqlOf({ ...fitted, limit: undefined }) : undefined}
         initial={question.measures.length ? "chart" : "table"}
         title={titleIn(scope, fitted)}
         figures={outputs.flatMap((output) => ("measure" in output ? output.name : []))}

@@ -3,6 +3,7 @@
 
 import { deepEqual, ok } from "node:assert/strict";
 import { test } from "node:test";
+import { accepting, ALL_DOUBTS } from "../../src/api/statement";
 import type { CohortQueries, Criterion } from "../../src/api/cohorts";
 import { tiesOf, toSQL } from "../../src/ask/query";
 import {
@@ -525,7 +526,8 @@ test("steps per patient and descriptions equal a model, and cohorts have the con
   // Neither step may end the warning that a mean takes limits for measurements.
   const computed: Computed[] = [{ name: "x", kind: "arithmetic", column: "high", symbol: "/", other: "value" }];
   const mean = sqlOf({ computed, each: { take: "highest" }, measures: [{ fn: "avg", column: "x" }] });
-  ok(JSON.stringify((await send("POST", "/sql", mean)).warnings).includes("limits-as-values"), mean);
+  const { warnings } = await send("POST", "/sql", accepting(mean, ALL_DOUBTS));
+  ok(JSON.stringify(warnings).includes("limits-as-values"), mean);
 
   // A change from a bound is unknown, and each unit has its own changes.
   const days = await select(

@@ -350,24 +350,39 @@ story("a table gets a mapping, and an application is filled in from lists", null
   for (const path of ["/tables/labs/standard", "/sources/H1"]) await send("DELETE", path, "");
 });
 
-story("a new analyst gets doubtful answers only where their warnings show", null, async (p) => {
-  await become(p, "root");
-  await p.open("setup");
-  await p.click("Let analysts read it", "labs");
-  await p.confirm();
-  await p.open("users");
-  await p.click("Add user");
-  await p.page.getByLabel(/^analyst:/).check();
-  await p.page.getByLabel(/^Password/).fill(PASSWORD);
-  await p.confirm({ "User name": "ana" });
+story(
+  "a doubtful figure is refused with two ways out, and bare values show only beside their warning",
+  null,
+  async (p) => {
+    await become(p, "root");
+    await p.open("setup");
+    await p.click("Let analysts read it", "labs");
+    await p.confirm();
+    await p.open("users");
+    await p.click("Add user");
+    await p.page.getByLabel(/^analyst:/).check();
+    await p.page.getByLabel(/^Password/).fill(PASSWORD);
+    await p.confirm({ "User name": "ana" });
 
-  await become(p, "ana");
-  const q = "SELECT AVG(value) FROM labs";
-  await p.open(`sql?${new URLSearchParams({ q, run: "now" })}`);
-  await p.see("This mixes results in different units");
-  const headers = { Authorization: `Basic ${btoa(`ana:${PASSWORD}`)}` };
-  match(await (await fetch(`${node.url}/v1/sql`, { method: "POST", body: q, headers })).text(), /doubtful-answer/);
-});
+    await become(p, "ana");
+    const q = "SELECT AVG(value) FROM labs";
+    await p.open(`sql?${new URLSearchParams({ q, run: "now" })}`);
+    await p.see("There is no answer, because it would mix results in different units");
+    await p.photograph("refusal");
+    await p.click("Show it anyway");
+    await p.see("This mixes results in different units");
+
+    await p.open(`sql?${new URLSearchParams({ q, run: "now" })}`);
+    await p.click("Run the corrected statement");
+    await p.page.getByRole("columnheader", { name: /unit/i }).waitFor();
+
+    const bare = "SELECT value FROM labs";
+    await p.open(`sql?${new URLSearchParams({ q: bare, run: "now" })}`);
+    await p.see("This mixes results in different units");
+    const headers = { Authorization: `Basic ${btoa(`ana:${PASSWORD}`)}` };
+    match(await (await fetch(`${node.url}/v1/sql`, { method: "POST", body: bare, headers })).text(), /doubtful-answer/);
+  },
+);
 
 story("a patient's number stays out of every URL", null, async (p) => {
   await become(p, "root");

@@ -24,6 +24,19 @@ type companionTables struct {
 	report  *diag.Reporter
 	totals  *statementTotals
 	budget  *steps.Budget
+
+	restricts bool // the SQL decides what a reader may see, so its comparisons read bare numbers
+}
+
+// presentSigns leaves out the comparators that are known to have no value. Comparisons then keep their plain form.
+type presentSigns struct{ companionTables }
+
+func (t presentSigns) Read(scan *logical.Scan, column int) expr.Expr {
+	e := t.companionTables.Read(scan, column)
+	if _, isPlain := e.(*expr.Column); isPlain && t.mayHold != nil && !t.MayHold(scan, column) {
+		return nil
+	}
+	return e
 }
 
 func (t companionTables) Budget() *steps.Budget { return t.budget }
@@ -82,6 +95,15 @@ func (st *statement) resolveCompanions(n logical.Node, output reported.Use) (_ l
 	return st.alignCompanions(n)
 }
 
+// resolveMarkers finds the companions that a plan asks for, and the signs that its comparisons need.
+func (st *statement) resolveMarkers(n logical.Node) (logical.Node, error) {
+	n, err := reported.Resolve(n, st.companions)
+	if err != nil || !st.totals.companions || st.companions.restricts {
+		return n, err
+	}
+	return reported.ReadSigns(n, presentSigns{st.companions}), nil
+}
+
 // mayHaveCompanions reports whether the plans of the statement so far need the work of package reported or units.
 func (t *statementTotals) mayHaveCompanions() bool {
 	return t.markers || t.companions || len(t.units) > 0
@@ -97,7 +119,7 @@ func (st *statement) checkUses(n logical.Node, output reported.Use) (_ logical.N
 	if !st.totals.mayHaveCompanions() {
 		return n, nil
 	}
-	if n, err = reported.Resolve(n, st.companions); err != nil {
+	if n, err = st.resolveMarkers(n); err != nil {
 		return nil, err
 	}
 
@@ -120,7 +142,7 @@ func (st *statement) resolveUnchecked(n logical.Node) (_ logical.Node, err error
 	if !st.totals.mayHaveCompanions() {
 		return n, nil
 	}
-	if n, err = reported.Resolve(n, st.companions); err != nil {
+	if n, err = st.resolveMarkers(n); err != nil {
 		return nil, err
 	}
 	return st.alignCompanions(n)

@@ -90,8 +90,8 @@ func (d *Destination) split(column int, value expr.Expr) (parts []expr.Expr, col
 
 // withCompanions appends the companions of the values to rows, and returns the table's ordinal for each column.
 func (st *statement) withCompanions(rows logical.Node, d *Destination) (_ logical.Node, columns []int, err error) {
-	if st.totals.markers {
-		if rows, err = reported.Resolve(rows, st.companions); err != nil {
+	if st.totals.markers || st.totals.companions {
+		if rows, err = st.resolveMarkers(rows); err != nil {
 			return nil, nil, err
 		}
 	}

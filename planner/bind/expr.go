@@ -317,6 +317,9 @@ func (b *exprBinder) bindScalarCall(c clause, e *sqlparse.Call) (expr.Expr, erro
 	if err != nil {
 		return nil, b.hintReported(err, args)
 	}
+	if b.totals.companions && !b.companions.restricts {
+		out = reported.KeepThresholds(e.Name, args, out)
+	}
 	return b.share(b.inherit(out, given), args...), nil
 }
 

@@ -2,9 +2,11 @@ package bind
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	raftcatalog "github.com/assaydb/assay/raft/catalog"
@@ -38,6 +40,21 @@ type Access struct {
 // Whole reports whether every value of the table may be read.
 func (a Access) Whole() bool {
 	return a.Visible && a.Refusal == nil && a.RowFilter == nil && len(a.Hidden)+len(a.Masks) == 0
+}
+
+// withMasksOnNumbers keeps the statement from reading signs in the conditions of masks, which are those of row policies.
+func (a Access) withMasksOnNumbers(t *schema.Table) Access {
+	if !slices.ContainsFunc(t.Columns, t.IsCompanion) {
+		return a
+	}
+	a.Masks = maps.Clone(a.Masks)
+	for id, mask := range a.Masks {
+		a.Masks[id] = reported.OnNumbers(mask, t)
+	}
+	if a.Subject != nil {
+		a.Subject = reported.OnNumbers(a.Subject, t)
+	}
+	return a
 }
 
 // describe returns a definition for display, with the columns and types that the principal's queries see.

@@ -57,7 +57,7 @@ type conditionBinder struct {
 func (c *Conditions) newBinder(env *expr.Env, onTable func(*schema.Table, Access)) *conditionBinder {
 	st := &statement{
 		report: diag.NewReporter("", new([]sqlparse.Warning)), env: env, totals: &statementTotals{},
-		session: session{database: c.Table.Database},
+		session: session{database: c.Table.Database}, companions: companionTables{restricts: true},
 	}
 	cat := &catalog{snapshot: onlyTables{c.Today}, policy: listPolicy{}, onTable: onTable, version: c.Today.Index()}
 	b := &conditionBinder{queryBinder: newQueryBinder(st, cat), people: c}

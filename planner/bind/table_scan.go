@@ -37,6 +37,7 @@ func (b *tableBinder) newScan(
 		shown = a.RowFilter
 		a = Access{Visible: true, Subject: a.Subject}
 	}
+	a = a.withMasksOnNumbers(t)
 	b.reportLists(a)
 	withSubject := b.namesSubject(t, a)
 

@@ -75,6 +75,7 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 	st, cat := *b.statement, *b.catalog
 	st.report, st.session.settings = diag.NewReporter(b.report.SQL, new([]sqlparse.Warning)), nil
 	st.session.roles, cat.borrowed = nil, true
+	st.companions.restricts = true
 	st.onDoubt = nil // a probe would tell of rows that the view does not show
 	if b.env != nil {
 		st.env = &expr.Env{Now: b.env.Now, Steps: b.env.Steps}

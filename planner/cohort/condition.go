@@ -57,6 +57,8 @@ func (s *selection) condition(c Condition) (string, error) {
 		return "", errBad("the condition on %q needs 1 to %d values", column.Name, maxValues)
 	case c.Op == "" && c.Value+c.To+c.AgeAt != "":
 		return "", errBad(`the condition on %q needs an "op"`, column.Name)
+	case c.Op == "" && column.Type.IsNumeric() && s.table.Column(schema.ComparatorRole.Name(column.Name)) >= 0:
+		return matchesAny(bareNumber(schema.QuoteName(column.Name)), c.Values), nil
 	case c.Op == "":
 		return matchesAny(schema.QuoteName(column.Name), c.Values), nil
 	case slices.Contains([]string{"outside", "inside", "high", "low"}, c.Op):
@@ -69,6 +71,9 @@ func (s *selection) condition(c Condition) (string, error) {
 	}
 	return x.meets(c)
 }
+
+// bareNumber returns the SQL for a result without its sign. A list of values matches by that.
+func bareNumber(column string) string { return "LIMITS_AS(" + column + ", 'limit')" }
 
 func matchesAny(column string, patterns []string) string {
 	var terms, exact []string
@@ -148,15 +153,20 @@ func (s *selection) rangeCondition(column schema.Column, op string) (string, err
 // meets returns the SQL of a condition with an operator. The negative ones keep the rows that have no value.
 func (x operand) meets(c Condition) (string, error) {
 	text := "CAST(" + x.sql + " AS CHAR)"
+	listed := x.sql
+	if x.sign != "" {
+		listed = bareNumber(x.sql)
+	}
+
 	switch c.Op {
 	case "empty":
 		return x.sql + " IS NULL", nil
 	case "filled":
 		return x.sql + " IS NOT NULL", nil
 	case "oneOf":
-		return x.sql + " IN " + List(c.Values), nil
+		return listed + " IN " + List(c.Values), nil
 	case "noneOf":
-		return "(" + x.sql + " IN " + List(c.Values) + ") IS NOT TRUE", nil
+		return "(" + listed + " IN " + List(c.Values) + ") IS NOT TRUE", nil
 	case "starts":
 		return "STARTS_WITH(" + text + ", " + schema.QuoteText(c.Value) + ")", nil
 	case "contains":

@@ -18,7 +18,8 @@ const (
 	compared Use = iota
 	aggregated
 	grouped
-	counted // only tested for NULL, which is right for a limit
+	counted  // only tested for NULL, which is right for a limit
+	filtered // a condition for which NULL is as good as false
 	Returned
 	Stored
 	Deferred // left to the reader of a view
@@ -262,7 +263,13 @@ func (c *checker) origins(e expr.Expr, in [][]origin) (out []origin) {
 		return c.origins(expr.OpenLet(e, len(in), ""), append(slices.Clip(in), ofValue))
 	}
 
+	if isCall(e, wholeMarker) {
+		c.useComparisonsIn(e, in)
+	}
+
 	switch isCondition := e.Type().Kind == schema.Boolean; {
+	case isCall(e, signedMarker): // it is not the query that has looked at these signs
+		return c.origins(e.Args()[0], in)
 	case isCall(e, wholeMarker) && isCondition:
 	case isCall(e, wholeMarker):
 		for _, i := range expr.Columns(e) {
@@ -291,6 +298,19 @@ func (c *checker) origins(e expr.Expr, in [][]origin) (out []origin) {
 	}
 	return out
 }
+
+// useComparisonsIn records those that the query has written within a whole value, as in AS_REPORTED(IF(v > 3, v, 0)).
+func (c *checker) useComparisonsIn(e expr.Expr, in [][]origin) {
+	if isWrittenComparison(e) && !expr.IsOpen(e) {
+		c.origins(e, in)
+		return
+	}
+	for operand := range expr.Operands(e) {
+		c.useComparisonsIn(operand, in)
+	}
+}
+
+func isWrittenComparison(e expr.Expr) bool { return isCall(e, signedMarker, bareMarker) }
 
 func (c *checker) use(e expr.Expr, use Use, in [][]origin) {
 	for _, o := range c.origins(e, in) {

@@ -3,11 +3,14 @@
 // While a statement is bound, Companion stands for "the comparator (or text) of this expression". That marker passes
 // through aliases, grouping and decorrelation like any call. Resolve then follows each one down the plan to its table,
 // and widens the nodes in between. A view or subquery thus need not select the companions, and a statement that does
-// not ask for them keeps its plan. Check finds the places where a number is used without them, and Strip removes the
-// last markers, so the optimizer and other nodes see only ordinary expressions.
+// not ask for them keeps its plan. ReadSigns gives comparisons the signs of their operands in the same way. Check finds
+// the places where a number is used without its companions, and Strip removes the last markers, so the optimizer and
+// other nodes see only ordinary expressions.
 //
 //	marker.go     the markers
 //	function.go   CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED; substitute.go has LIMITS_AS
+//	signs.go      ReadSigns; compare.go has what a comparison then computes, and threshold.go prepares its constants
+//	condition.go  small builders of conditions
 //	target.go     splitting an assigned value among a column and its companions
 //	resolve.go    Resolve; trace.go follows a value through plan nodes, carry.go through expressions
 //	pick.go       the companions of ARG_MAX, LAG and the like; align.go keeps the parts of one result together

@@ -44,7 +44,7 @@ func Expand(name string, args []expr.Expr, find Finder) (expr.Expr, error) {
 		if value.number.Type().IsNumeric() && (IsLimit(args[1]) || !isConstant(args[1])) {
 			bound = b.signed(args[1], bound.sign)
 		}
-		out = b.certainly(direction, value, bound)
+		out = b.certainly(direction, value, newSigned(bound.number, bound.sign))
 	case len(args) != 1:
 		return nil, errArguments(name, "column")
 	case name == sqlparse.MissingTest:
@@ -65,9 +65,6 @@ func signOfBound(value expr.Expr, role schema.Role) expr.Expr {
 	return newMarker(value, role, lostSign())
 }
 
-// signed is a number and its comparator.
-type signed struct{ number, sign expr.Expr }
-
 // signed splits a text, which is the type of a column of nothing but limits.
 func (b *builder) signed(value, sign expr.Expr) signed {
 	if !value.Type().IsText() {
@@ -82,28 +79,6 @@ func errArguments(name, parameters string) error {
 	name = strings.ToUpper(name)
 	return errs.New(errs.Meaning, "bad-arguments", "wrong number of arguments for %s", name).
 		WithHint("write %s(%s)", name, parameters)
-}
-
-// certainly tests whether every number that a result stands for is beyond every one that a bound stands for. >60 is
-// above 60, but >=60 is not; <100 is above nothing, and nothing is above >60. The first conjunct reads only the
-// numbers, so that scans can skip by it.
-func (b *builder) certainly(direction string, value, bound signed) expr.Expr {
-	is := func(x signed, signs ...string) expr.Expr {
-		var list []expr.Expr
-		for _, sign := range signs {
-			list = append(list, literal.Text(sign))
-		}
-		return b.check(expr.NewIn(b.call("coalesce", x.sign, literal.Text("=")), list, false))
-	}
-
-	opposite := map[string]string{">": "<", "<": ">"}[direction]
-	apart := b.logic(expr.And,
-		is(value, "", "=", direction, direction+"="),
-		is(bound, "", "=", opposite, opposite+"="),
-		b.logic(expr.Or, is(value, direction), is(bound, opposite), b.call(direction, value.number, bound.number)))
-	return b.logic(expr.And,
-		b.call(direction+"=", value.number, bound.number),
-		b.logic(expr.Or, apart, b.call("is null", value.number), b.call("is null", bound.number)))
 }
 
 // asReported omits the zeros that pad a DECIMAL. They come from the column's scale, which a later file can raise.

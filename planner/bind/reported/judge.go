@@ -116,15 +116,23 @@ func (j judge) displaces(at *place) doubt.Test {
 // atNode returns the tests for the uses within one node.
 func (j judge) atNode(places []*place) (tests []doubt.Test) {
 	n := places[0].node
-	if len(n.Inputs()) != 1 {
+	r := newRelevance(j.finding, n.Inputs()[0], places[0].in, j.tables)
+	join, isJoin := n.(*logical.Join)
+	if isJoin && join.Kind == logical.AsofJoin { // a limit may also change which row is the nearest
 		return []doubt.Test{{}}
 	}
+	if isJoin {
+		r.in.nodes[0] = j.site(r, n).Input()
+	}
+	_, isFilter := n.(*logical.Filter)
 
-	r := newRelevance(j.finding, n.Inputs()[0], places[0].in, j.tables)
 	var terms []expr.Expr
 	var ordered []*place
 	for _, at := range places {
 		use := at.use
+		if isFilter || isJoin && join.Kind != logical.NotInJoin {
+			use = filtered
+		}
 		if j.role == schema.ComparatorRole && isOrderStatistic(at) && r.companion(at.expr) != nil {
 			ordered, use = append(ordered, at), Deferred
 		}
@@ -215,13 +223,18 @@ func (j judge) reaches(r *relevance, n logical.Node, cond expr.Expr) doubt.Test 
 		return doubt.Test{}
 	}
 	rows, restate := r.common.computeOnce(rows)
-	site := doubt.Site{
-		Node: n, Table: j.scan.Table, Rows: rows, Facts: []expr.Expr{restate(cmp.Or(cond, literal.Bool(true)))},
-		Steps: j.tables.Budget(), Doubted: r.columns(r.isDoubted), Unknown: r.columns(isBase),
-	}
+	site := j.site(r, n)
+	site.Rows, site.Facts = rows, []expr.Expr{restate(cmp.Or(cond, literal.Bool(true)))}
 	return site.Test(j.root, func(facts logical.Node) logical.Node {
 		return doubt.Any(&logical.Filter{Input: facts, Cond: logical.ColumnRefs(facts)[0]})
 	})
+}
+
+func (j judge) site(r *relevance, n logical.Node) doubt.Site {
+	return doubt.Site{
+		Node: n, Table: j.scan.Table, Steps: j.tables.Budget(),
+		Doubted: r.columns(r.isDoubted), Unknown: r.columns(isBase),
+	}
 }
 
 // finds completes a probe that reads the query's own rows.

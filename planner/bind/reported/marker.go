@@ -12,9 +12,11 @@ import (
 
 // Markers are calls that the function table does not have, so they are never folded.
 const (
-	companionMarker = "companion of" // (value, role), and a fallback if the companion may be lost
-	wholeMarker     = "whole value"  // (e): e accounts for the companions of what it reads
-	numberMarker    = "plain number" // (e): the query has said how the limits in e count
+	companionMarker = "companion of"  // (value, role), and a fallback if the companion may be lost
+	wholeMarker     = "whole value"   // (e): e accounts for the companions of what it reads
+	numberMarker    = "plain number"  // (e): the query has said how the limits in e count
+	signedMarker    = "with signs"    // (comparison, the sign of each operand); see compare.go
+	bareMarker      = "without signs" // (comparison): ReadSigns must leave it alone
 )
 
 // Companion returns the comparator or text of a value. Resolve fails if the value has lost it, as SQRT(crp) has.
@@ -43,6 +45,14 @@ func whole(e expr.Expr) expr.Expr {
 	return &expr.Call{Name: wholeMarker, Operands: []expr.Expr{e}, Typ: e.Type()}
 }
 
+// plain hides the sign of a number from comparisons and from Check.
+func plain(e expr.Expr) expr.Expr {
+	if isConstant(e) {
+		return e
+	}
+	return &expr.Call{Name: numberMarker, Operands: []expr.Expr{e}, Typ: e.Type()}
+}
+
 // Strip removes the markers that Resolve has left for Check.
 func Strip(n logical.Node) logical.Node {
 	return logical.BottomUp(n, func(n logical.Node) logical.Node { return mapExprs(n, StripExpr) })
@@ -52,8 +62,10 @@ func Strip(n logical.Node) logical.Node {
 func StripExpr(e expr.Expr) expr.Expr {
 	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
 		switch {
-		case isCall(x, wholeMarker, numberMarker):
+		case isCall(x, wholeMarker, numberMarker, bareMarker):
 			return x.Args()[0]
+		case isCall(x, signedMarker):
+			return lowerSigned(x)
 		case isCall(x, companionMarker):
 			return nullText()
 		}

@@ -39,6 +39,10 @@ func (r *relevance) failed() bool { return r.err != nil || r.unmarked }
 
 func (r *relevance) isDoubted(o origin) bool { return o.base && o.part == r.part }
 
+func (r *relevance) isOtherSign(o origin) bool {
+	return o.base && o.role == schema.ComparatorRole && o.part != r.part
+}
+
 func isBase(o origin) bool { return o.base }
 
 // reads reports whether an expression reads a column with a matching origin.
@@ -76,10 +80,8 @@ func (r *relevance) hasDigit(word expr.Expr) expr.Expr {
 
 // isAmong tests a companion against some texts, which are in order.
 func (r *relevance) isAmong(companion expr.Expr, negate bool, texts ...string) expr.Expr {
-	test := &expr.In{Operand: companion, Negate: negate}
-	for _, text := range texts {
-		test.List = append(test.List, schema.TextValue(text))
-	}
+	test := textIn(companion, texts...)
+	test.Negate = negate
 	if _, isColumn := companion.(*expr.Column); isColumn {
 		return r.common.add(test)
 	}
@@ -94,6 +96,9 @@ func (r *relevance) bySign(sign, below, above, other expr.Expr) expr.Expr {
 
 // of returns the condition for an expression whose value has a use.
 func (r *relevance) of(e expr.Expr, use Use) expr.Expr {
+	if isCall(e, wholeMarker) && r.role == schema.ComparatorRole && contains(e, isWrittenComparison) {
+		return r.of(e.Args()[0], Deferred)
+	}
 	if e == nil || isCall(e, wholeMarker) || !r.reads(e, r.isDoubted) {
 		return nil
 	}
@@ -125,7 +130,7 @@ func (r *relevance) ofNode(e expr.Expr, use Use) expr.Expr {
 		}
 		return r.isSet(r.companion(e))
 	case *expr.Logic:
-		return r.ofLogic(e)
+		return r.ofLogic(e, use)
 	case *expr.Case:
 		return r.ofCase(e, use)
 	}
@@ -138,8 +143,14 @@ func (r *relevance) ofNode(e expr.Expr, use Use) expr.Expr {
 		use = Deferred
 	case isCall(e, numberMarker) && use == Returned:
 		use = aggregated
-	case r.role == schema.ComparatorRole && isCall(e, "<", "<=", ">", ">=", "=", "<>", "<=>"):
-		terms, use = []expr.Expr{r.turns(e.(*expr.Call), 0), r.turns(e.(*expr.Call), 1)}, Deferred
+	case r.role == schema.ComparatorRole && (isComparison(e) || isCall(e, signedMarker)):
+		comparison, operands := operandsOf(e)
+		for side := range operands {
+			terms = append(terms, r.isOpen(comparison, operands, side))
+		}
+		e, use = comparison, Deferred
+	case isCall(e, signedMarker):
+		return r.of(e.Args()[0], use)
 	case e.Type().Kind == schema.Boolean:
 		use = compared
 	}
@@ -162,36 +173,55 @@ func (r *relevance) ofLet(e expr.Expr, use Use) expr.Expr {
 	return out
 }
 
-// ofLogic leaves out the rows that the other operands decide, as test = 'K' does in test = 'K' AND value > 5.
-func (r *relevance) ofLogic(e *expr.Logic) expr.Expr {
-	undecided := "is not false"
+// maxJudgedNodes bounds an AND or OR whose comparisons are judged together, which repeats each of them.
+const maxJudgedNodes = 200
+
+// ofLogic leaves out the rows that another operand decides, as test = 'K' does in test = 'K' AND value > 5, or as
+// value >= 10 does for <5 in value >= 10 AND value <> 3.
+func (r *relevance) ofLogic(e *expr.Logic, use Use) expr.Expr {
+	if use != filtered || e.Op == expr.Not {
+		use = compared
+	}
+	passesAnd := "is not false"
+	if use == filtered {
+		passesAnd = "is true"
+	}
+	undecided := passesAnd
 	if e.Op == expr.Or {
 		undecided = "is not true"
 	}
 
-	var open, terms []expr.Expr
+	var guards, terms, comparisons []expr.Expr
 	for _, operand := range e.Operands {
 		if r.reads(operand, isBase) {
-			terms = append(terms, r.of(operand, compared))
+			terms, comparisons = append(terms, r.of(operand, use)), append(comparisons, operand)
 		} else {
-			open = append(open, r.call(undecided, operand))
+			guards = append(guards, r.call(undecided, operand))
 		}
 	}
-	some := anyOf(withMergedGuards(terms))
+	some := anyOf(withMergedGuards(terms, passesAnd))
 	if some == nil {
 		return nil
 	}
-	return logical.And(append(open, some)...)
+
+	if r.role == schema.ComparatorRole && len(terms) > 1 && expr.Size(e, maxJudgedNodes) < maxJudgedNodes {
+		for i, operand := range comparisons {
+			if !r.reads(operand, r.isOtherSign) { // two open comparisons would each hide the other
+				guards = append(guards, anyOf([]expr.Expr{r.call(undecided, operand), terms[i]}))
+			}
+		}
+	}
+	return logical.And(append(guards, some)...)
 }
 
-// withMergedGuards turns "a IS NOT FALSE AND x" and "b IS NOT FALSE AND x" into "(a OR b) IS NOT FALSE AND x".
-// A list of thresholds by test then becomes a few lists of tests.
-func withMergedGuards(terms []expr.Expr) (out []expr.Expr) {
+// withMergedGuards turns "a IS TRUE AND x" and "b IS TRUE AND x" into "(a OR b) IS TRUE AND x", for that test or for IS
+// NOT FALSE. A list of thresholds by test then becomes a few lists of tests.
+func withMergedGuards(terms []expr.Expr, test string) (out []expr.Expr) {
 	var guarded expr.List
 	var guards [][]expr.Expr
 	for _, term := range terms {
 		parts := expr.Conjuncts(term)
-		if len(parts) != 2 || !isCall(parts[0], "is not false") {
+		if len(parts) != 2 || !isCall(parts[0], test) {
 			out = append(out, term)
 			continue
 		}
@@ -203,8 +233,7 @@ func withMergedGuards(terms []expr.Expr) (out []expr.Expr) {
 	}
 
 	for i, x := range guarded.Exprs {
-		open := &expr.Call{Name: "is not false", Operands: []expr.Expr{anyOf(guards[i])}, Typ: schema.TypeBoolean}
-		out = append(out, logical.And(open, x))
+		out = append(out, logical.And(predicate(test, anyOf(guards[i])), x))
 	}
 	return out
 }
@@ -232,54 +261,59 @@ func withMergedCases(terms []expr.Expr) (out []expr.Expr) {
 	return out
 }
 
-// ofCase follows the branch that a row takes. A condition that reads a doubtful value may go either way.
+// ofCase follows the branch that a row takes, up to the first condition that may go either way. If the limit or word of
+// another part leaves one open, the doubt about that part holds.
 func (r *relevance) ofCase(e *expr.Case, use Use) expr.Expr {
-	// From the last branch on, the conditions that read no doubtful value form one CASE, and the others one OR.
-	var whens, thens []expr.Expr
-	rest := []expr.Expr{r.of(e.Else, use)}
-	found := rest[0] != nil
-	closeCase := func() {
-		if len(whens) > 0 {
-			slices.Reverse(whens)
-			slices.Reverse(thens)
-			slices.Reverse(rest)
-			otherwise := cmp.Or(anyOf(rest), literal.Bool(false))
-			rest = []expr.Expr{&expr.Case{Whens: whens, Thens: thens, Else: otherwise, Typ: schema.TypeBoolean}}
-			whens, thens = nil, nil
-		}
-	}
-
+	otherwise := r.of(e.Else, use)
+	out := &expr.Case{Else: cmp.Or(otherwise, literal.Bool(false)), Typ: schema.TypeBoolean}
 	for i, when := range slices.Backward(e.Whens) {
 		then := r.of(e.Thens[i], use)
-		switch {
-		case r.reads(when, isBase):
-			closeCase()
-			ofWhen := r.of(when, compared)
-			rest, found = append(rest, then, ofWhen), found || then != nil || ofWhen != nil
-		case then != nil || found:
-			whens, thens, found = append(whens, when), append(thens, cmp.Or(then, literal.Bool(false))), true
+		if matters := then != nil || otherwise != nil || len(out.Whens) > 0; matters {
+			out.Whens, out.Thens = append(out.Whens, when), append(out.Thens, cmp.Or(then, literal.Bool(false)))
+		}
+		if open := r.of(when, filtered); open != nil {
+			out.Whens, out.Thens = append(out.Whens, open), append(out.Thens, literal.Bool(true))
 		}
 	}
-	closeCase()
-	slices.Reverse(rest)
-	return anyOf(rest)
+
+	switch {
+	case len(out.Whens) == 0:
+		return otherwise
+	case len(out.Whens) == 1 && otherwise == nil && expr.Equal(out.Thens[0], literal.Bool(true)):
+		return out.Whens[0]
+	}
+	slices.Reverse(out.Whens)
+	slices.Reverse(out.Thens)
+	return out
 }
 
-// turns tests whether a comparison could come out otherwise for the true value of one operand. <0.5 is no more above 5
-// than 0.5 is, but it may not be above 0.1.
-func (r *relevance) turns(e *expr.Call, side int) expr.Expr {
-	value, other := e.Operands[side], e.Operands[1-side]
-	sign := r.companion(value)
+// isOpen tests whether a comparison could come out otherwise for the true value of one operand. <0.5 is not above 5,
+// but it may or may not be above 0.1.
+func (r *relevance) isOpen(comparison expr.Expr, operands []signed, side int) expr.Expr {
+	value := operands[side]
+	sign := r.companion(value.number)
 	if sign == nil {
 		return nil
 	}
 
-	below, above := expr.Expr(e), r.logic(expr.Not, e) // for a comparison that great values pass
-	switch greater := e.Name == ">" || e.Name == ">="; {
-	case isCall(e, "=", "<>", "<=>"):
-		below, above = r.call(">=", value, other), r.call("<=", value, other)
-	case greater != (side == 0):
-		below, above = above, below
+	var below, above expr.Expr // the outcome may change for a result below its number, and for one above it
+	switch e := comparison.(type) {
+	case *expr.In:
+		if len(e.List) == 0 {
+			return nil
+		}
+		least, greatest := &expr.Literal{Value: e.List[0]}, &expr.Literal{Value: e.List[len(e.List)-1]}
+		below, above = compare(">=", value, signed{number: least}), compare("<=", value, signed{number: greatest})
+	case *expr.Call:
+		holds := compare(e.Name, operands[0], operands[1])
+		switch greater := e.Name[0] == '>'; {
+		case isCall(e, "=", "<>", "<=>"):
+			below, above = compare(">=", value, operands[1-side]), compare("<=", value, operands[1-side])
+		case greater == (side == 0): // great values pass
+			below, above = holds, not(holds)
+		default:
+			below, above = not(holds), holds
+		}
 	}
 	return r.bySign(sign, below, above, r.isSet(sign))
 }
@@ -310,29 +344,4 @@ func (r *relevance) bounds(value expr.Expr) (least, greatest expr.Expr) {
 		return r.common.add(least), r.common.add(greatest)
 	}
 	return least, greatest
-}
-
-// anyOf returns one flat OR, which has a term that is given twice only once.
-func anyOf(terms []expr.Expr) expr.Expr {
-	var flat []expr.Expr
-	seen := map[expr.Expr]bool{nil: true}
-	for _, term := range terms {
-		operands := []expr.Expr{term}
-		if or, ok := term.(*expr.Logic); ok && or.Op == expr.Or {
-			operands = or.Operands
-		}
-		for _, e := range operands {
-			if !seen[e] {
-				flat, seen[e] = append(flat, e), true
-			}
-		}
-	}
-
-	switch len(flat) {
-	case 0:
-		return nil
-	case 1:
-		return flat[0]
-	}
-	return &expr.Logic{Op: expr.Or, Operands: flat}
 }

@@ -73,10 +73,7 @@ func resolveNode(n logical.Node, tables Tables) (logical.Node, error) {
 		return cmp.Or(out, nullText())
 	}
 
-	out := in.rebuild(mapExprs(n, func(e expr.Expr) expr.Expr { return expr.Rewrite(e, resolve) }))
-	if width := logical.Width(n); logical.Width(out) > width {
-		out = logical.SelectColumns(out, logical.Ordinals(0, width))
-	}
+	out := in.withExprs(n, func(e expr.Expr) expr.Expr { return expr.Rewrite(e, resolve) })
 	return out, err
 }
 
@@ -120,6 +117,15 @@ func (in *inputs) companion(t *tracer, column int) *expr.Column {
 	}
 	out := &expr.Column{Index: at + offset, Name: logical.ColumnRef(n, at).Name, Typ: schema.TypeVarchar}
 	remember(&t.columns, key, out)
+	return out
+}
+
+// withExprs returns n with rewritten expressions, which may ask for companions. It has the columns that n has.
+func (in *inputs) withExprs(n logical.Node, rewrite func(expr.Expr) expr.Expr) logical.Node {
+	out := in.rebuild(mapExprs(n, rewrite))
+	if width := logical.Width(n); logical.Width(out) > width {
+		return logical.SelectColumns(out, logical.Ordinals(0, width))
+	}
 	return out
 }
 

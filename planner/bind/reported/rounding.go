@@ -35,7 +35,7 @@ func (b *builder) roundedSign(sign, exact, rounded expr.Expr) expr.Expr {
 	// A CASE would repeat sign, and so grow exponentially in nested calls. Instead, the sign of a moved limit is put
 	// between two marks, so that REPLACE matches only all of it.
 	const mark = "\x1f"
-	edge := b.call("if", whole(b.call("=", exact, rounded)), literal.Text(""), literal.Text(mark))
+	edge := b.call("if", whole(b.call("=", plain(exact), plain(rounded))), literal.Text(""), literal.Text(mark))
 	limit := b.call("nullif", b.call("nullif", sign, literal.Text("=")), literal.Text(""))
 	out := b.call("concat", edge, limit, edge)
 	for _, strict := range []string{"<", ">"} {

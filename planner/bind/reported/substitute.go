@@ -48,10 +48,7 @@ func limitsAs(args []expr.Expr, find Finder) (expr.Expr, error) {
 		below := b.check(expr.NewIn(value.sign, []expr.Expr{literal.Text("<"), literal.Text("<=")}, false))
 		out = b.call("*", out, whole(b.call("if", below, &expr.Literal{Value: factor}, one)))
 	}
-	if isConstant(out) {
-		return out, b.err
-	}
-	return &expr.Call{Name: numberMarker, Operands: []expr.Expr{out}, Typ: out.Type()}, b.err
+	return plain(out), b.err
 }
 
 // carryNumber is carry for the operand of a numberMarker. Only a probe follows anything through it: the words that may

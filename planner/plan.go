@@ -67,6 +67,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	if err != nil {
 		return nil, err
 	}
+	s.probes = 0 // each round of a recursion has a plan, and must not use up the probes of the next
 	return plan, s.resolveDoubts(b, plan)
 }
 

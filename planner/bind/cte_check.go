@@ -29,7 +29,7 @@ func (b *cteBinder) checkRecursion(
 			return err
 		}
 	}
-	_, err = b.checkUses(rows, reported.Returned)
+	_, err = b.checkUses(rows, reported.Iterated)
 	return err
 }
 

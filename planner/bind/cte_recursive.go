@@ -216,7 +216,7 @@ func (b *cteBinder) runRound(
 	if r.readsRowByRow(step) { // checkRecursion checks all rounds at once
 		step, err = b.resolveUnchecked(step)
 	} else {
-		step, err = b.resolveCompanions(step, reported.Returned)
+		step, err = b.resolveCompanions(step, reported.Iterated)
 	}
 	if err != nil {
 		return err

@@ -13,13 +13,14 @@ import (
 // Use is what a statement does with a number.
 type Use uint8
 
-// The uses. The last three apply to the output of a plan.
+// The uses. The last four apply to the output of a plan.
 const (
 	compared Use = iota
 	aggregated
 	grouped
 	counted  // only tested for NULL, which is right for a limit
 	filtered // a condition for which NULL is as good as false
+	Iterated // kept in the working table of a recursion, which has no companions
 	Returned
 	Stored
 	Deferred // left to the reader of a view
@@ -55,6 +56,8 @@ type place struct {
 	expr expr.Expr
 	use  Use           // of its value; Deferred if that is passed on
 	call *logical.Call // of which it is an argument, in an Aggregate
+
+	column int // 1 + the output column of the node that it computes, or 0 if it chooses or groups the rows
 }
 
 type checker struct {
@@ -70,6 +73,7 @@ type checker struct {
 func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	c := checker{handled: map[part]bool{}, budget: tables.Budget()}
 	columns := c.visit(n)
+	c.findings = withoutUnused(c.findings, n, c.budget)
 	c.at = &place{in: columns, use: output}
 	delivered := map[part]bool{}
 	for i, origins := range columns {
@@ -145,7 +149,7 @@ func (c *checker) visit(n logical.Node) [][]origin {
 				name = call.Spec.Aggregate.Name
 			}
 			args := logical.SelectColumns(n.Input, call.Args).Exprs
-			out = append(out, c.visitCall(place{node: n, in: in}, name, args))
+			out = append(out, c.visitCall(place{node: n, in: in, column: 1 + len(out)}, name, args))
 		}
 		return out
 	}
@@ -172,7 +176,7 @@ func (c *checker) deriveColumns(n logical.Node, in [][]origin) [][]origin {
 		}
 	case *logical.Project:
 		for i, e := range n.Exprs {
-			c.at = &place{node: n, in: in, expr: e, use: Deferred}
+			c.at = &place{node: n, in: in, expr: e, use: Deferred, column: 1 + i}
 			out[i] = c.origins(e, in)
 			for k, o := range out[i] {
 				if o.computed && namedCompanion(n, i, o.role) >= 0 {
@@ -212,7 +216,8 @@ func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {
 	isSigned := func(f finding) bool { return slices.ContainsFunc(signed, f.samePart) }
 	for i, call := range n.Calls {
 		known := len(c.findings)
-		out[n.FirstCallColumn()+i] = c.visitCall(place{node: n, in: in, call: &n.Calls[i]}, call.Spec.Name, call.Args)
+		column := n.FirstCallColumn() + i
+		out[column] = c.visitCall(place{node: n, in: in, call: &n.Calls[i], column: 1 + column}, call.Spec.Name, call.Args)
 		if isPercentile(call.Spec.Name) {
 			c.findings = append(c.findings[:known], slices.DeleteFunc(c.findings[known:], isSigned)...)
 		}
@@ -242,7 +247,7 @@ func (c *checker) visitCall(at place, name string, args []expr.Expr) (result []o
 	}
 	picksRow := name == "" || name == "any_value" || name == "arg_min" || name == "arg_max"
 	for i, e := range args {
-		c.at = &place{node: at.node, in: at.in, expr: e, use: use, call: at.call}
+		c.at = &place{node: at.node, in: at.in, expr: e, use: use, call: at.call, column: at.column}
 		if picksRow && i == 0 {
 			c.at.use = Deferred
 			result = slices.Clone(c.origins(e, at.in))

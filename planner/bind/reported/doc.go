@@ -17,6 +17,8 @@
 //	rounding.go   the sign of a limit that is rounded
 //	check.go      Check; warning.go has its messages
 //	judge.go      the probes of its doubts; relevance.go says when a limit can change an expression
+//	groups.go     the probes of aggregates and grouping keys; order.go has those of orders
+//	unused.go     the columns that a statement never reads
 //	word.go       the words that can make a figure wrong
 //	common.go     the parts that a probe computes once
 //	label.go      Labels, which follows the unit of a value in the same way

@@ -29,18 +29,21 @@ func (j judge) doubt(findings, ranked, unshown []finding) doubt.Doubt {
 func (j judge) test(findings, ranked, unshown []finding) doubt.Test {
 	t := j.scan.Table
 	base, _ := t.Base(t.Columns[j.column])
-	isReturned := func(f finding) bool { return f.part == j.part && f.at.node == nil }
+	isReturned := func(f finding) bool { return f.part == j.part && f.at.node == nil && f.use != Iterated }
 	onlyDigitsCount := j.role == schema.TextRole && !slices.ContainsFunc(findings, isReturned)
-	ways := doubt.Follow(j.root, j.tables.Budget(), func(n logical.Node) *doubt.Rows {
-		if !doubt.Shows(n, j.scan) {
-			return nil
-		}
-		rows := doubt.Where(n, "is not null", j.column)
-		if onlyDigitsCount {
-			rows = &logical.Filter{Input: rows, Cond: hasDigit(logical.ColumnRef(n, j.column))}
-		}
-		return doubt.NewRows(t, rows, []int{base})
-	})
+	follow := func(digitTest func(expr.Expr) expr.Expr) []*doubt.Rows {
+		return doubt.Follow(j.root, j.tables.Budget(), func(n logical.Node) *doubt.Rows {
+			if !doubt.Shows(n, j.scan) {
+				return nil
+			}
+			rows := doubt.Where(n, "is not null", j.column)
+			if onlyDigitsCount {
+				rows = &logical.Filter{Input: rows, Cond: digitTest(logical.ColumnRef(n, j.column))}
+			}
+			return doubt.NewRows(t, rows, []int{base})
+		})
+	}
+	ways := follow(mayHaveDigit)
 
 	sites := doubt.Deferred(func() doubt.Test { return j.sites(findings, ranked, unshown) })
 	early := doubt.EndEarly(ways)
@@ -48,6 +51,9 @@ func (j judge) test(findings, ranked, unshown []finding) doubt.Test {
 		sites = sites.Built()
 	}
 	if !early || sites.Always() {
+		if onlyDigitsCount {
+			sites = doubt.AllOf(doubt.Deferred(func() doubt.Test { return doubt.Each(follow(hasDigit), doubt.Any) }), sites)
+		}
 		sites = doubt.AllOf(doubt.Each(ways, doubt.Any), sites)
 	}
 	sites.Early = early
@@ -60,7 +66,7 @@ func (j judge) sites(findings, ranked, unshown []finding) doubt.Test {
 	orders := unshown
 	for _, places := range j.placesByNode(findings) {
 		if places[0].node == nil {
-			sites, orders = append(sites, j.inOutput(places[0].in)), ranked
+			sites, orders = append(sites, j.inOutput(places[0])), ranked
 		} else {
 			sites = append(sites, j.atNode(places)...)
 		}
@@ -92,25 +98,18 @@ func (j judge) placesByNode(findings []finding) (groups [][]*place) {
 }
 
 // inOutput looks for a limit or word in the answer itself. Its probe keeps all columns, since those break ties.
-func (j judge) inOutput(columns [][]origin) doubt.Test {
-	r := newRelevance(j.finding, j.root, columns, j.tables)
+func (j judge) inOutput(at *place) doubt.Test {
+	r := newRelevance(j.finding, j.root, at.in, j.tables)
+	use := Returned
+	if at.use == Iterated {
+		use = aggregated
+	}
+
 	var terms []expr.Expr
 	for _, column := range logical.ColumnRefs(j.root) {
-		terms = append(terms, r.of(column, Returned))
+		terms = append(terms, r.of(column, use))
 	}
 	return j.finds(r, &logical.Filter{Input: r.in.nodes[0], Cond: anyOf(terms)})
-}
-
-// displaces looks for a limit that an order by the value may have kept out of the answer.
-func (j judge) displaces(at *place) doubt.Test {
-	top, isTopN := at.node.(*logical.Sort)
-	if !isTopN || top.Offset > 0 {
-		return doubt.Test{}
-	}
-	r := newRelevance(j.finding, top.Input, at.in, j.tables)
-	key := slices.IndexFunc(top.Keys, func(k logical.SortKey) bool { return k.Column == at.expr.(*expr.Column).Index })
-	descends, sign := top.Keys[key].Desc, r.companion(at.expr)
-	return j.reaches(r, top, r.bySign(sign, literal.Bool(!descends), literal.Bool(descends), r.isSet(sign)))
 }
 
 // atNode returns the tests for the uses within one node.
@@ -127,14 +126,14 @@ func (j judge) atNode(places []*place) (tests []doubt.Test) {
 	_, isFilter := n.(*logical.Filter)
 
 	var terms []expr.Expr
-	var ordered []*place
+	var byUse [pickOrder + 1][]*place
 	for _, at := range places {
 		use := at.use
 		if isFilter || isJoin && join.Kind != logical.NotInJoin {
 			use = filtered
 		}
-		if j.role == schema.ComparatorRole && isOrderStatistic(at) && r.companion(at.expr) != nil {
-			ordered, use = append(ordered, at), Deferred
+		if how := groupUseOf(at); j.role == schema.ComparatorRole && how != anyLimit && r.companion(at.expr) != nil {
+			byUse[how], use = append(byUse[how], at), Deferred
 		}
 		terms = append(terms, r.of(at.expr, use))
 	}
@@ -142,77 +141,12 @@ func (j judge) atNode(places []*place) (tests []doubt.Test) {
 	if cond := anyOf(withMergedCases(terms)); cond != nil {
 		tests = append(tests, j.reaches(r, n, cond))
 	}
-	if len(ordered) > 0 {
-		tests = append(tests, j.movesStatistic(r, n.(*logical.Aggregate), ordered))
+	for how, some := range byUse {
+		if len(some) > 0 {
+			tests = append(tests, j.changesGroups(r, n.(*logical.Aggregate), groupUse(how), some))
+		}
 	}
 	return tests
-}
-
-// isOrderStatistic reports whether a place is the argument of an aggregate that never falls when a value rises, and
-// that most values do not affect.
-func isOrderStatistic(at *place) bool {
-	if at.call == nil || at.call.Spec.Distinct || at.call.Args[0] != at.expr || !at.expr.Type().IsNumeric() {
-		return false
-	}
-	name := at.call.Spec.Name
-	return name == "min" || name == "max" || name == "percentile_disc" || isPercentile(name)
-}
-
-// movesStatistic computes order statistics of the least and of the greatest numbers that the results may stand for. If
-// both agree in every group, the limits change nothing.
-func (j judge) movesStatistic(r *relevance, n *logical.Aggregate, places []*place) doubt.Test {
-	groups := *n
-	groups.Calls = nil
-	if pivot := asPivot(n, places); pivot != nil {
-		groups.Keys, groups.Names = append(slices.Clip(n.Keys), pivot.Key), append(slices.Clip(n.Names), "pivot")
-		all := places
-		places = nil
-		for k, i := range pivot.First {
-			merged := *all[i]
-			merged.expr = pivot.Values[k]
-			places = append(places, &merged)
-		}
-	}
-
-	var limits []expr.Expr
-	for _, at := range places {
-		limits = append(limits, r.of(at.expr, aggregated))
-		least, greatest := r.bounds(at.expr)
-		for _, bound := range []expr.Expr{least, greatest} {
-			call := *at.call
-			call.Args = slices.Replace(slices.Clone(call.Args), 0, 1, bound)
-			call.Spec.Args = slices.Replace(slices.Clone(call.Spec.Args), 0, 1, schema.TypeDouble)
-			call.Spec.Result = schema.TypeDouble
-			groups.Calls = append(groups.Calls, call)
-		}
-	}
-	anyLimit := j.reaches(r, n, anyOf(limits))
-	if anyLimit.Always() { // the rows may be hidden
-		return anyLimit
-	}
-
-	var restate func(expr.Expr) expr.Expr
-	groups.Input, restate = r.common.computeOnce(r.in.nodes[0])
-	for _, call := range groups.Calls {
-		call.Args[0] = restate(call.Args[0])
-	}
-	var differences []expr.Expr
-	for pair := range slices.Chunk(logical.ColumnRefs(&groups)[groups.FirstCallColumn():], 2) {
-		differences = append(differences, r.call("<>", pair[0], pair[1]))
-	}
-	return doubt.AllOf(anyLimit, j.finds(r, doubt.Any(&logical.Filter{Input: &groups, Cond: anyOf(differences)})))
-}
-
-// asPivot returns nil unless the places are the columns of one.
-func asPivot(n *logical.Aggregate, places []*place) *doubt.Pivot {
-	var values []expr.Expr
-	for _, at := range places {
-		if values = append(values, at.expr); n.Sets != nil || len(at.call.Args) > 1 {
-			return nil
-		}
-	}
-	var kinds logical.CallList
-	return doubt.AsPivot(values, func(i int) int { return kinds.Add(logical.Call{Spec: places[i].call.Spec}) })
 }
 
 // reaches looks for an input row of a node that passes a condition and counts for the answer.

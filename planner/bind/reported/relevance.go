@@ -64,7 +64,7 @@ func (r *relevance) companion(value expr.Expr) expr.Expr {
 	if !slices.ContainsFunc(scratch.origins(value, r.origins), r.isDoubted) {
 		return nil
 	}
-	return cmp.Or(r.carry(value, r.in, nil), nullText()) // a grouping key that loses it is a site of its own
+	return cmp.Or(r.carry(value, r.in, nil), nullText()) // a grouping key that loses a word is a site of its own
 }
 
 // isSet tests for a companion that makes a result other than a measurement.

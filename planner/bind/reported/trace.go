@@ -320,6 +320,16 @@ func (t *tracer) traceUnion(n *logical.Union, column int) (logical.Node, int) {
 	return out, len(fields)
 }
 
+// commonSign gives a probe the sign of a grouping key. A group whose results differ in it is a site of its own.
+func (t *tracer) commonSign(groups logical.Aggregate, input logical.Node, sign expr.Expr) (logical.Node, int) {
+	call, err := logical.ResolveCall("min", sign)
+	if err != nil {
+		panic("BUG: MIN of a text does not resolve")
+	}
+	groups.Input, groups.Calls = input, append(slices.Clip(groups.Calls), call)
+	return &groups, logical.Width(&groups) - 1
+}
+
 func (t *tracer) traceAggregate(n *logical.Aggregate, column int) (logical.Node, int) {
 	in := newInputs(n)
 	if column < len(n.Keys) {
@@ -327,6 +337,12 @@ func (t *tracer) traceAggregate(n *logical.Aggregate, column int) (logical.Node,
 		at := indexOf(n.Keys, e)
 		if e != nil && at < 0 && t.marksMerged && onlyRemovesDuplicates(n) {
 			return t.markMerged(*n, in.nodes[0], e)
+		}
+		if e != nil && at < 0 && t.marksLost && t.role == schema.ComparatorRole {
+			if t.marksMerged {
+				return t.commonSign(*n, in.nodes[0], e)
+			}
+			t.unmarked = true
 		}
 		t.lost = t.lost || e != nil && at < 0
 		return n, at

@@ -1,0 +1,118 @@
+package reported
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// displaces looks for a limit whose true value could change what an order by the value chooses.
+func (j judge) displaces(at *place) doubt.Test {
+	r := newRelevance(j.finding, at.node.Inputs()[0], at.in, j.tables)
+	hasLimit := j.reaches(r, at.node, r.isSet(r.companion(at.expr)))
+	if hasLimit.Always() || !at.expr.Type().IsNumeric() {
+		return hasLimit
+	}
+
+	if window, ok := at.node.(*logical.Window); ok {
+		return doubt.AllOf(hasLimit, j.reorders(r, window, at.expr))
+	}
+	top := at.node.(*logical.Sort)
+	var cuts []doubt.Test
+	if top.Offset > 0 {
+		cuts = append(cuts, j.crossesCut(r, logical.Sort{Keys: top.Keys, Count: top.Offset}, at.expr))
+	}
+	if count := top.Offset + top.Count; top.Count >= 0 && count >= 0 { // a greater sum takes all rows
+		cuts = append(cuts, j.crossesCut(r, logical.Sort{Keys: top.Keys, Count: count, Ties: top.Ties}, at.expr))
+	}
+	return doubt.AllOf(hasLimit, doubt.AnyOf(cuts...))
+}
+
+// crossesCut looks for a limit that may belong on the other side of the last row of a top N. Among the highest values,
+// that is a result of <90 within them, or one of >60 outside.
+func (j judge) crossesCut(r *relevance, top logical.Sort, value expr.Expr) doubt.Test {
+	key := slices.IndexFunc(top.Keys, func(k logical.SortKey) bool { return k.Column == value.(*expr.Column).Index })
+	toward := "<"
+	if top.Keys[key].Desc {
+		toward = ">"
+	}
+
+	p, sign := &groupProbe{relevance: r}, r.companion(value)
+	mayMove := func(direction string) expr.Expr {
+		return anyOf([]expr.Expr{p.isLimit(direction, sign), p.isUnbounded(sign)})
+	}
+	numbers := p.aggregate("count", value, nil)
+	mayEnter, mayLeave := p.aggregate("count", value, mayMove(toward)), p.aggregate("count", value, mayMove(opposite(toward)))
+
+	// The probe has these counts of the top rows, and then of all rows.
+	within, all := p.groups, p.groups
+	top.Input = r.in.nodes[0]
+	within.Input, all.Input = &top, r.in.nodes[0]
+	isAlsoOutside := func(count expr.Expr) expr.Expr {
+		return r.call(">", logical.ShiftColumns(count, len(within.Calls)), count)
+	}
+	isPositive := func(count expr.Expr) expr.Expr { return r.call(">", count, literal.Int(0)) }
+	crosses := anyOf([]expr.Expr{
+		logical.And(isAlsoOutside(mayEnter), isPositive(numbers)),
+		logical.And(isPositive(mayLeave), isAlsoOutside(numbers)),
+	})
+	return j.finds(r, doubt.Any(&logical.Filter{Input: &logical.Join{Left: &within, Right: &all}, Cond: crosses}))
+}
+
+// reorders looks for a partition in which the limits leave the order of two rows open.
+func (j judge) reorders(r *relevance, n *logical.Window, value expr.Expr) doubt.Test {
+	measuresDistance := func(c logical.WindowCall) bool { return c.Spec.Frame.Values() > 0 }
+	if slices.ContainsFunc(n.Calls, measuresDistance) {
+		return doubt.Test{}
+	}
+
+	p, known := &groupProbe{relevance: r}, map[int]expr.Expr{}
+	for i, column := range n.Partition {
+		key := logical.ColumnRef(n.Input, column)
+		p.groups.Keys, p.groups.Names = append(p.groups.Keys, key), append(p.groups.Names, key.Name)
+		if !r.reads(key, isBase) {
+			known[column] = &expr.Column{Index: i, Name: key.Name, Typ: key.Typ}
+		}
+	}
+	isOpen := p.ofSeveral(value, p.overlaps("<", value), p.overlaps(">", value))
+	return j.groupsReach(p, n, isOpen, known)
+}
+
+// hidesWinner tests whether the limits of a group leave open which row ARG_MIN or ARG_MAX picks.
+func (p *groupProbe) hidesWinner(at *place) expr.Expr {
+	toward := "<"
+	if at.call.Spec.Name == "arg_max" {
+		toward = ">"
+	}
+
+	// For ARG_MAX, each result such as <5 must lose to a row that has no such limit, and that is not skipped.
+	value, extreme := at.expr, extremeOf(toward)
+	recedes := p.isLimit(opposite(toward), p.companion(value))
+	competes := logical.And(not(recedes), predicate("is not null", at.call.Args[0]))
+	loses := p.call(toward, p.aggregate(extreme, value, competes), p.aggregate(extreme, value, recedes))
+	mayWin := logical.And(p.exceeds(0, value, recedes), predicate("is not true", loses))
+	return p.ofSeveral(value, p.overlaps(toward, value), mayWin)
+}
+
+// overlaps tests whether the range of a limit in one direction, such as <5, holds another result of its group.
+func (p *groupProbe) overlaps(direction string, value expr.Expr) expr.Expr {
+	isLimit, extreme := p.isLimit(direction, p.companion(value)), extremeOf(direction)
+	holdsOther := p.call(direction+"=", p.aggregate(extreme, value, not(isLimit)), p.aggregate(extreme, value, isLimit))
+	return anyOf([]expr.Expr{p.exceeds(1, value, isLimit), holdsOther})
+}
+
+// ofSeveral tests for a group of several results that passes some test, or in which one may be anything.
+func (p *groupProbe) ofSeveral(value expr.Expr, tests ...expr.Expr) expr.Expr {
+	unbounded := p.exceeds(0, value, p.isUnbounded(p.companion(value)))
+	return logical.And(p.exceeds(1, value, nil), anyOf(append(tests, unbounded)))
+}
+
+func extremeOf(direction string) string {
+	if direction == ">" {
+		return "max"
+	}
+	return "min"
+}

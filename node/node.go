@@ -52,6 +52,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object/s3"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Entries of the data directory. The store adds segments, tmp and quarantine.
@@ -401,14 +402,17 @@ func (n *Node) openEngine(context.Context) error {
 		Coverage:   coverage.NewTracker(n.catalog.Snapshot),
 		Writer:     n.Writer(),
 		Shares:     true,
-		NoRollups:  n.settings.Rollups == string(rollups.Off),
-		Index:      n.indexer.Of,
-		Peers:      n.peers,
-		Scheduler:  n.workload.scheduler,
-		History:    n.workload.history,
-		Gate:       n.newGate(),
-		Scatter:    n.newScatter(env),
-		Logger:     log,
+
+		RefreshView: func(ctx context.Context, t *schema.Table) error { return n.scheduler.Refresh(ctx, t) },
+
+		NoRollups: n.settings.Rollups == string(rollups.Off),
+		Index:     n.indexer.Of,
+		Peers:     n.peers,
+		Scheduler: n.workload.scheduler,
+		History:   n.workload.history,
+		Gate:      n.newGate(),
+		Scatter:   n.newScatter(env),
+		Logger:    log,
 		Limits: planner.Limits{
 			Timeout:       n.settings.QueryTimeout,
 			MaxBytes:      n.settings.MaxBytes,

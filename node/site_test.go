@@ -138,8 +138,6 @@ type answer struct {
 	header, rows, warnings string
 }
 
-func (a answer) behind() bool { return strings.Contains(a.warnings, "summary-behind") }
-
 func (s site) try(req planner.Request) (a answer, _ error) {
 	res, err := s.node.Engine().Query(s.ctx, &req)
 	if err != nil {
@@ -183,10 +181,10 @@ func (s site) sql(statements ...string) (a answer) {
 	return a
 }
 
-// expect checks the rows, and that the warnings contain a text or, if that is empty, that no view is behind.
+// expect checks the rows, and that the warnings contain a text.
 func (s site) expect(sql, rows, warning string) {
 	s.Helper()
-	if a := s.sql(sql); a.rows != rows || !strings.Contains(a.warnings, warning) || warning == "" && a.behind() {
+	if a := s.sql(sql); a.rows != rows || !strings.Contains(a.warnings, warning) {
 		s.Errorf("%s\n got %q, %q\nwant %q, %q", sql, a.rows, a.warnings, rows, warning)
 	}
 }

@@ -27,13 +27,12 @@ func TestSummaryRecomputesOnlyWhatChanged(t *testing.T) {
 	s.expect(readMonthly, bothMonths, "")
 
 	r := s.deliver("labs", "H2", "2025-01", labColumns+"P3,GLU,9\nP4,K,3\n")
-	s.expect(readMonthly, bothMonths, "for _period '2025-01'; it catches up")
+	s.expect(readMonthly, "2025-01,4 | 2025-02,1", "")
+	s.expect("SELECT s, n FROM slots WHERE p = '2025-01'", "H1,2 | H2,2", "")
 	s.expect("REFRESH MATERIALIZED VIEW monthly", "1,1", "")
 	s.expect("REFRESH MATERIALIZED VIEW assay.slots", "1,1", "")
 	s.expect("SELECT n FROM monthly WHERE _period = '2025-01'", "4", "")
-	if a, err := s.try(planner.Request{SQL: readMonthly, At: r.CatalogIndex}); err != nil || !a.behind() {
-		t.Errorf("the past was behind: %v, %v", a, err)
-	}
+	s.expect(fmt.Sprint(readMonthly, " FOR VERSION AS OF ", r.CatalogIndex), "2025-01,4 | 2025-02,1", "")
 
 	s.compact("labs")
 	s.compact("slots")
@@ -70,6 +69,8 @@ func TestSummaryIsWrittenOnlyByItsRefresh(t *testing.T) {
 		createMonthly:                          "table-exists",
 
 		"CREATE MATERIALIZED VIEW v AS SELECT @x AS x":                         "view-variable",
+		"CREATE MATERIALIZED VIEW v AS SELECT NOW() AS x":                      "view-volatile",
+		"CREATE MATERIALIZED VIEW v AS SELECT source FROM assay.deliveries":    "view-volatile",
 		"CREATE MATERIALIZED VIEW v AS SELECT 1 AS x, 2 AS x":                  "duplicate-column",
 		"CREATE OR REPLACE MATERIALIZED VIEW labs AS SELECT 1 AS x":            "table-exists",
 		"CREATE OR REPLACE MATERIALIZED VIEW monthly AS SELECT * FROM monthly": "view-recursion",
@@ -89,7 +90,7 @@ func TestSummaryIsWrittenOnlyByItsRefresh(t *testing.T) {
 
 	_, err = s.node.Catalog().Propose(s.ctx, &catalog.RevertDelivery{Delivery: january}) // as a restore may
 	s.must(err)
-	s.expect(readMonthly, "2025-02,1", "summary-behind")
+	s.expect(readMonthly, bothMonths, "")
 	s.settle()
 	s.expect(readMonthly, bothMonths, "")
 
@@ -101,7 +102,7 @@ func TestSummaryIsWrittenOnlyByItsRefresh(t *testing.T) {
 	s.refuses(readMonthly, "unknown-table")
 }
 
-func TestSummaryOfAnotherShapeWaitsForRefresh(t *testing.T) {
+func TestSummaryOfAnyShapeIsCurrent(t *testing.T) {
 	s := openQuietSite(t, nil).withLabs()
 	queries := []string{
 		"SELECT test, COUNT(*) FROM labs GROUP BY test",
@@ -109,24 +110,116 @@ func TestSummaryOfAnotherShapeWaitsForRefresh(t *testing.T) {
 		"SELECT _period, COUNT(*) AS n FROM labs GROUP BY 1 ORDER BY 1 DESC LIMIT 1",
 		"SELECT _period, SUM(COUNT(*)) OVER () AS n FROM labs GROUP BY 1",
 		"SELECT _period, COUNT(*) FROM labs WHERE value > (SELECT AVG(value) FROM labs) GROUP BY 1",
-		"SELECT _period, COUNT(*) FROM labs WHERE value < YEAR(NOW()) GROUP BY 1",
-		"SELECT _period, COUNT(*) FROM labs WHERE RAND(1) < 2 GROUP BY 1",
 		"SELECT DISTINCT COUNT(*) FROM labs GROUP BY _period",
 		"SELECT LEFT(_period, 4) AS _period, COUNT(*) FROM labs GROUP BY 1",
 	}
 	for i, q := range queries {
-		s.expect(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q), "", "refreshed-on-request")
+		s.sql(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
 	}
 	s.sql("CREATE MATERIALIZED VIEW above AS SELECT test FROM v0")
-
-	s.deliver("labs", "H1", "2025-03", labColumns+"P9,NA+,140\n")
-	s.settle()
-	s.expect("SELECT * FROM above", "GLU | K", "summary-behind")
-	for i, q := range queries {
-		s.expect(fmt.Sprintf("SELECT 1 FROM v%d LIMIT 1", i), "1", "REFRESH MATERIALIZED VIEW brings")
-		s.sql(fmt.Sprint("REFRESH MATERIALIZED VIEW v", i))
-		s.expect(fmt.Sprint("SELECT * FROM v", i), s.sql(q).rows, "")
+	check := func(tests string) {
+		s.expect("SELECT * FROM above", tests, "")
+		for i, q := range queries {
+			s.expect(fmt.Sprint("SELECT * FROM v", i), s.sql(q).rows, "")
+		}
 	}
+
+	check("GLU | K") // these answers are cached now
+	s.deliver("labs", "H1", "2025-03", labColumns+"P9,NA+,140\n")
+	check("GLU | K | NA+")
+	s.expect("SELECT COUNT(*) FROM labs JOIN above USING (test)", "5", "")
+	s.sql("CREATE TABLE copied AS SELECT * FROM above")
+	s.expect("SELECT * FROM copied", "GLU | K | NA+", "")
+	if s.viewsAreStored() {
+		t.Error("a reader has refreshed the views")
+	}
+
+	s.settle()
+	check("GLU | K | NA+")
+	if !s.viewsAreStored() {
+		t.Error("the views have not refreshed by themselves")
+	}
+}
+
+func TestSnapshotWaitsForRefresh(t *testing.T) {
+	const create = "CREATE SNAPSHOT VIEW `kept` AS SELECT _period, COUNT(*) AS n FROM labs WHERE value < YEAR(NOW()) " +
+		"GROUP BY 1"
+	s := openQuietSite(t, nil).withLabs()
+	s.sql(create, "CREATE MATERIALIZED VIEW above AS SELECT SUM(n) AS n FROM kept")
+	s.expect("SHOW CREATE VIEW kept", "kept,"+create+",utf8mb4,utf8mb4_bin", "")
+
+	s.deliver("labs", "H1", "2025-03", labColumns+"P9,K,4\n")
+	s.settle()
+	s.expect("SELECT * FROM kept", bothMonths, "")
+	s.expect("SELECT * FROM above", "4", "")
+
+	s.sql("REFRESH MATERIALIZED VIEW kept")
+	s.expect("SELECT * FROM kept", bothMonths+" | 2025-03,1", "")
+	s.expect("SELECT * FROM above", "5", "")
+}
+
+func TestSummaryThatIsBehindGainsDigitsAndSigns(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.deliver("labs", "H1", "2025-01", labColumns+"P1,K,4.5\n")
+	s.sql("CREATE MATERIALIZED VIEW results AS SELECT patient, value FROM labs")
+
+	s.deliver("labs", "H2", "2025-01", labColumns+"P2,K,4.125\n")
+	s.expect("SELECT value FROM results WHERE patient = 'P2'", "4.125", "")
+	s.deliver("labs", "H3", "2025-01", labColumns+"P3,K,>9.125\n")
+	s.expect("SELECT AS_REPORTED(value) FROM results WHERE patient = 'P3'", ">9.125", "")
+}
+
+func TestSummaryThatIsBehindObeysItsRules(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs().withUsers()
+	ana := s.as("ana")
+	s.as("stella").sql("CREATE MATERIALIZED VIEW sums AS SELECT test, SUM(value) AS total FROM labs GROUP BY 1")
+	s.sql("REVOKE SELECT ON labs FROM analyst", "GRANT SELECT ON sums TO ana",
+		"CREATE ROW POLICY only_some ON sums TO ana USING (test <> 'HIV')",
+		"CREATE MASK ON sums (total) TO ana USING NULL")
+	s.as("adam").sql("REFRESH MATERIALIZED VIEW sums")
+
+	s.deliver("labs", "H2", "2025-03", labColumns+"P9,HIV,1\nP9,CRP,77\n")
+	ana.refuses("SELECT * FROM labs", "unknown-table")
+	ana.expect("SELECT * FROM sums", "CRP,NULL | GLU,NULL | K,NULL", "")
+	ana.expect("SELECT test FROM sums WHERE total = 77 OR test = 'HIV'", "", "")
+	if plan := ana.sql("EXPLAIN ANALYZE SELECT * FROM sums").rows; strings.Contains(plan, "labs") {
+		t.Errorf("the plan names the view's table: %s", plan)
+	}
+}
+
+func TestSummaryThatIsBehindObeysOptOuts(t *testing.T) {
+	s := openQuietSite(t, nil).withUsers()
+	s.sql("CREATE TABLE labs (patient TEXT, test TEXT, value INT) SUBJECT (patient) PROTECTED")
+	s.deliver("labs", "H1", "2025-01", labColumns+"P1,K,4\nP2,K,5\n")
+	s.as("stella").sql("CREATE MATERIALIZED VIEW results AS SELECT patient, value FROM labs")
+	s.sql("GRANT SELECT ON results TO ana", "INSERT INTO opt_outs VALUES ('H1', 'P3')")
+	s.settle()
+
+	s.deliver("labs", "H1", "2025-02", labColumns+"P3,K,6\nP4,K,7\n")
+	ana := s.as("ana")
+	ana.expect("SELECT value FROM results", "4 | 5 | 7", "")
+	computed := ana.sql("SELECT * FROM results").rows
+	s.settle()
+	ana.expect("SELECT * FROM results", computed, "")
+	if strings.Contains(computed, "P4,") {
+		t.Errorf("a patient's number is in clear: %s", computed)
+	}
+}
+
+func TestSummaryThatFailsTellsOnlyItsOwnerWhy(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs().withUsers()
+	s.as("stella").sql("CREATE MATERIALIZED VIEW slots AS " +
+		"SELECT _source, _period, SUM(value * 900000000000000000) AS n FROM labs GROUP BY ALL")
+	s.deliver("labs", "H2", "2025-03", labColumns+"P9,K,4711\n")
+
+	for name, isTold := range map[string]bool{"stella": true, "adam": true, "ana": false} {
+		_, err := s.as(name).try(planner.Request{SQL: "SELECT * FROM slots"})
+		s.expectCode(err, "view-not-current")
+		if strings.Contains(fmt.Sprint(err), "computed: ") != isTold {
+			t.Errorf("%s got %v", name, err)
+		}
+	}
+	s.as("h1").expect("SELECT _period FROM slots", "2025-01 | 2025-02", "") // H2's delivery is none of its business
 }
 
 func TestSummaryFollowsItsFunctions(t *testing.T) {
@@ -134,7 +227,7 @@ func TestSummaryFollowsItsFunctions(t *testing.T) {
 	s.sql("CREATE FUNCTION scaled(n) RETURN n",
 		"CREATE MATERIALIZED VIEW monthly AS SELECT _period, scaled(COUNT(*)) AS n FROM labs GROUP BY _period",
 		"CREATE OR REPLACE FUNCTION scaled(n) RETURN n * 10")
-	s.expect(readMonthly, bothMonths, "summary-behind")
+	s.expect(readMonthly, "2025-01,30 | 2025-02,10", "")
 	s.settle()
 	s.expect(readMonthly, "2025-01,30 | 2025-02,10", "")
 }
@@ -149,12 +242,13 @@ func TestSummaryKeepsItsZoneAndDatabase(t *testing.T) {
 	s.must(err)
 
 	s.sql("INSERT INTO study.visits VALUES ('2025-01-01 23:00:00')")
+	s.expect("SELECT * FROM study.days", "2025-01-02", "")
 	s.settle()
 	s.expect("SELECT * FROM study.days", "2025-01-02", "")
 
 	s.sql("ALTER TABLE study.visits RENAME COLUMN seen TO gone")
 	s.settle()
-	s.expect("SELECT * FROM study.days", "2025-01-02", "its refresh fails")
+	s.refuses("SELECT * FROM study.days", "view-not-current")
 	s.sql("ALTER TABLE study.visits RENAME COLUMN gone TO seen")
 	s.settle()
 	s.expectFailing("[]")
@@ -189,12 +283,12 @@ func TestSummaryFollowsItsOwnersRights(t *testing.T) {
 	s.as("adam").expect("REFRESH MATERIALIZED VIEW slots", "3,3", "protected-data-shared")
 
 	s.sql("INSERT INTO optout VALUES ('P1')")
-	stella.expect(readMonthly, bothMonths, "summary-behind")
+	stella.expect(readMonthly, "2025-01,2", "")
 	s.settle()
 	stella.expect(readMonthly, "2025-01,2", "")
 	stella.expect("SELECT * FROM total", "2", "")
 	s.deliver("labs", "H2", "2025-03", labColumns+"P1,K,4\nP3,K,4\n")
-	stella.expect(readMonthly, "2025-01,2", "behind its tables; it")
+	stella.expect(readMonthly, "2025-01,2 | 2025-03,1", "")
 	stella.expect("REFRESH MATERIALIZED VIEW monthly", "1,1", "")
 
 	s.refuses("GRANT SELECT ON monthly TO ana", "subject-undecided")
@@ -205,7 +299,7 @@ func TestSummaryFollowsItsOwnersRights(t *testing.T) {
 	s.sql("REVOKE steward FROM stella")
 	s.deliver("labs", "H2", "2025-04", labColumns+"P3,K,5\n")
 	s.settle()
-	s.expect(readMonthly, "2025-01,2 | 2025-03,1", "its refresh fails")
+	s.refuses(readMonthly, "view-not-current")
 	s.sql("GRANT steward TO stella")
 	s.settle()
 	s.expect(readMonthly, "2025-01,2 | 2025-03,1 | 2025-04,1", "")

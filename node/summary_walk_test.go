@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -53,8 +55,8 @@ func TestSummariesEqualTheirQueriesOnThreeNodes(t *testing.T) {
 	})
 }
 
-// walkSummaries changes a table at random. A view must always equal its query or say that it is behind, and after every
-// third step it must catch up.
+// walkSummaries changes a table at random. A view must always equal its query, and after every third step its
+// stored rows must catch up.
 func walkSummaries(sites []site, steps int, beforeWaiting func(step int)) {
 	rng := rand.New(rand.NewPCG(51, uint64(len(sites))))
 	pick := func() site {
@@ -71,25 +73,31 @@ func walkSummaries(sites []site, steps int, beforeWaiting func(step int)) {
 	for step := range steps {
 		pick().changeAtRandom(rng, 1+3*step/steps)
 		s := pick()
-		s.viewsAreCurrent()
+		s.checkViews()
 		if step%3 == 2 {
 			beforeWaiting(step)
-			s.eventually(fmt.Sprint("the views at step ", step), s.viewsAreCurrent)
+			s.eventually(fmt.Sprint("the views at step ", step), s.viewsAreStored)
+			s.checkViews()
 		}
 	}
 }
 
-func (s site) viewsAreCurrent() bool {
-	current := true
+func (s site) checkViews() {
 	for i, q := range walkedQueries() {
 		got := s.sql(fmt.Sprint("SELECT * FROM v", i))
-		if got.behind() {
-			current = false
-		} else if want := s.sql(q); got.rows != want.rows || got.header != want.header {
+		if want := s.sql(q); got.rows != want.rows || got.header != want.header {
 			s.Fatalf("%s\n got %v\nwant %v", q, got, want)
 		}
 	}
-	return current
+}
+
+// viewsAreStored reports whether no materialized view waits for a refresh.
+func (s site) viewsAreStored() bool {
+	snap := s.node.Catalog().Snapshot()
+	return !slices.ContainsFunc(snap.Tables(), func(t *schema.Table) bool {
+		state, err := summary.Load(snap, t)
+		return t.Summary && (err != nil || summary.LagOf(snap, s.node.NewAccessStore().Policy(), t, state).Behind())
+	})
 }
 
 // randomLabs returns a file whose values have a number of decimal places. More of them widen the table.

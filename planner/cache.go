@@ -125,6 +125,9 @@ func (s *execution) validate(q sqlparse.Query, cached *cachedQuery) *cacheCheck 
 	if err != nil || undecided || !slices.Equal(probe.footprint.read.definitions, earlier.definitions) {
 		return nil
 	}
+	if slices.ContainsFunc(scans, func(scan scanRead) bool { return probe.isBehind(scan.Scan) }) {
+		return nil // a materialized view's own rows do not change when it falls behind
+	}
 
 	check := &cacheCheck{state: state, scans: scans, warnings: probe.warnings}
 	cached.checked.Store(check)

@@ -25,7 +25,7 @@ func (s *execution) bypassesCache() bool {
 // would tell one what the other has asked. size is the length of what was hashed.
 func (s *execution) cacheKey() (key resultcache.Key, size int) {
 	b := appendText(make([]byte, 0, 512+len(s.req.SQL)), s.req.SQL)
-	b = appendText(appendText(b, s.req.Zone), s.req.CurrentDatabase())
+	b = appendText(appendText(appendText(b, s.req.Zone), s.req.systemZone), s.req.CurrentDatabase())
 	b = fmt.Appendf(b, "%v %d %d %t", s.options, s.req.At, s.req.AtTime.UnixMicro(), s.guard.ReadsPast())
 	b = fmt.Appendf(b, "%#v %t", s.principal, s.req.CompleteOnly)
 	// These hide rows without changing a table: the codes that count as one hospital, and the erased controls of pairs.

@@ -191,7 +191,7 @@ func (s *execution) footprintOfSummary(t *schema.Table, state summary.State) *Fo
 	f := &Footprint{snap: probe.snap, today: probe.snap}
 	probe.footprint = f
 
-	// warnOfLag reports a view that cannot be refreshed.
+	// withCurrentViews reports a view that cannot be computed.
 	_ = probe.asOwnerOf(t, state.Definition, state.Query, func() error {
 		stmt, err := sqlparse.Parse(state.Query)
 		q, ok := stmt.(sqlparse.Query)
@@ -281,7 +281,7 @@ func (s *execution) namedSources(t *schema.Table) func(source string) bool {
 }
 
 // warnOfGaps says which expected or held deliveries a query lacks. That changes with the clock and with files that are
-// only held, so like warnOfLag it must run for a cached result too.
+// only held, so it must run for a cached result too.
 func (s *execution) warnOfGaps() {
 	if s.footprint.read.isQuery {
 		s.warnOfMissingDeliveries()

@@ -61,11 +61,10 @@ func (s *execution) accept(ctx context.Context, req *Request) (*Result, error) {
 	if req.Describe || req.DryRun {
 		res.Study = s.study()
 	}
-	s.warnOfLag()
 	s.warnOfReleases()
 	s.warnOfGaps()
 	res.QueryID, res.footprint = s.id, s.footprint
-	res.Tables = s.footprint.named
+	res.Tables, res.Zone = s.footprint.named, s.env.Zone
 	res.ReadThrough = s.studyRead()
 	res.revocation = s.newRevocationCheck()
 	if f := s.footprint; len(f.origins) == len(res.Fields) && (f.Kind == "select" || req.Describe) {
@@ -90,7 +89,14 @@ func (s *execution) parseAndRun() (*Result, error) {
 	}
 	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes, LoneComments: s.session.MySQLDialect()}
 	options.Dialect = s.req.Dialect
+	req := s.req // EXECUTE replaces it
 	res, err := s.runWith(options)
+	for i := 0; i < maxBlockingViews && err != nil && s.refreshBlockingView(err); i++ {
+		// Planning has failed, so nothing was sent or changed.
+		s.req, s.executing, s.warnings, s.doubts = req, nil, nil, nil
+		s.footprint.read.scans, s.footprint.trees = nil, nil
+		res, err = s.runWith(options)
+	}
 	if s.executing == nil && s.needs.InDashComment(err) {
 		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
 		options.DashComments, s.warnings = true, nil

@@ -150,7 +150,7 @@ func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (f
 		}
 		return s.findsRow(plan)
 	}
-	if read.volatile || s.req.Debug != (Debug{}) {
+	if read.volatile || probe.footprint.read.system || s.req.Debug != (Debug{}) {
 		found, err = run(tree)
 	} else {
 		versions := doubt.Versions{Snapshot: s.snap, Rows: s.versionOfRows, History: s.versionOfHistory}
@@ -227,7 +227,7 @@ func (s *execution) mayHold(scan *logical.Scan, column uint32) bool {
 			return true
 		}
 	}
-	if s.statistics == nil || scan.Table.IsAttached() {
+	if s.statistics == nil || scan.Table.IsAttached() || s.isBehind(scan) {
 		return true
 	}
 	return s.statistics.MayHold(s.ctx, snap, scan.Table.ID, column)

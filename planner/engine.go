@@ -79,6 +79,9 @@ type Config struct {
 	// Stopped, if set, returns why this node runs no statements at all.
 	Stopped func() error
 
+	// RefreshView, if set, refreshes a materialized view in its owner's name, for a reader who has to wait for that.
+	RefreshView func(context.Context, *schema.Table) error
+
 	// Retired reports whether a delivery has left with its period. If it is nil, none has.
 	Retired func(*catalog.Snapshot, *catalog.Delivery) bool
 	Logger  *slog.Logger // nil discards
@@ -88,6 +91,8 @@ type Config struct {
 
 // Engine runs statements.
 type Engine struct {
+	refreshView func(context.Context, *schema.Table) error
+
 	shares     bool
 	rollupsOff bool
 	index      func(*catalog.Snapshot, uint32) *physical.CoveringIndex
@@ -150,7 +155,9 @@ func New(c Config) *Engine {
 	}
 	return &Engine{
 		scheduler: c.Scheduler, gate: c.Gate, history: c.History,
-		shares:     c.Shares,
+		shares:      c.Shares,
+		refreshView: c.RefreshView,
+
 		rollupsOff: c.NoRollups,
 		index:      c.Index,
 		stopped:    c.Stopped,

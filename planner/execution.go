@@ -67,6 +67,8 @@ type execution struct {
 	doubts []doubt.Doubt // that wait for the next plan
 	probes int           // run so far
 
+	views map[viewAt]*viewStatus // the materialized views that it reads; nil if it only binds
+
 	resultKey *resultcache.Key // nil if the statement bypasses the result cache
 
 	planOnly  bool // EXPLAIN without ANALYZE: nothing may run
@@ -99,7 +101,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		}
 	}
 
-	req = withSessionDefaults(req)
+	req = withSessionDefaults(req, platformZone(e.catalog.Snapshot()))
 	zone, err := parseZone(req.Zone)
 	if err != nil {
 		return nil, err
@@ -125,6 +127,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		footprint: cmp.Or(req.Footprint, &Footprint{}),
 		meter:     &meter{},
 		client:    &admission.Client{},
+		views:     map[viewAt]*viewStatus{},
 	}
 	*s.footprint = Footprint{zone: zone, restricted: req.Caller != nil, synopses: &e.synopses}
 	if e.audit.Active() {
@@ -316,9 +319,7 @@ func (s *execution) effectiveSettings() map[string]schema.Value {
 	if name := s.defaultCollation(); name != "" {
 		out[bind.CollationSetting] = schema.TextValue(name)
 	}
-	if s.req.Zone != "" && s.req.Zone != zoneName(out["time_zone"].S) {
-		out["time_zone"] = schema.TextValue(s.req.Zone)
-	}
+	addZoneSettings(out, s.req)
 	return out
 }
 

@@ -63,7 +63,7 @@ func NewJobStatement(
 	}
 
 	j := &JobStatement{
-		SQL: req.SQL, Zone: req.Zone, Database: req.Database, MaxBytes: req.MaxBytes,
+		SQL: req.SQL, Zone: res.Zone.String(), Database: req.Database, MaxBytes: req.MaxBytes,
 		Key:        cmp.Or(req.Key, schema.NewID().String()),
 		AnsiQuotes: req.AnsiQuotes, ExplicitQuotes: req.ExplicitQuotes,
 		Dialect: cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect),
@@ -102,6 +102,9 @@ func (e *Engine) RunJob(ctx context.Context, j *JobStatement) (out JobResult, er
 		if req.Session, err = sessions.Parse(j.Session); err != nil {
 			return out, err
 		}
+	}
+	if j.Zone == "" { // it was accepted before statements followed the platform's zone
+		req.Zone = ChosenZone(req.Session).String()
 	}
 	registerParameterTypes()
 	if err := gob.NewDecoder(bytes.NewReader(j.Params)).Decode(&req.Params); err != nil {

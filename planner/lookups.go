@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
@@ -33,6 +34,9 @@ type lookupTables struct {
 }
 
 func (t lookupTables) Rows(scan *logical.Scan) int64 {
+	if t.isBehind(scan) { // the cache of lookups knows only the versions of stored rows
+		return math.MaxInt64
+	}
 	return t.guard.Today().Totals(scan.Table.ID).Rows
 }
 

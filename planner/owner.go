@@ -27,6 +27,7 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	req := *s.req
 	req.SQL, req.Params = text, nil
 	req.Zone, req.Database = def.Zone, def.Database
+	req.systemZone = def.Zone // another zone of the platform must not change stored rows
 	req.CompleteOnly = false
 	s.env = &expr.Env{Zone: zone, Now: s.env.Now, Warnings: s.env.Warnings, Steps: s.env.Steps}
 	if !actsForOwner(caller, t) {

@@ -104,6 +104,9 @@ func (s *execution) applyRules(b *bind.Binder, tree logical.Node) (_ logical.Nod
 	}
 	tree = s.keepComplete(tree)
 	s.recordTree(tree)
+	if tree, err = s.withCurrentViews(tree); err != nil {
+		return nil, err
+	}
 
 	tables := systemTables{
 		snap:      s.snap,
@@ -293,6 +296,11 @@ func (s *execution) runToEnd(b *bind.Binder, tree logical.Node, yield func([]sch
 		return err
 	}
 	s.footprint.keepOnlyScans()
+	return s.readPlan(plan, yield)
+}
+
+// readPlan runs a plan to its end and passes its rows to yield.
+func (s *execution) readPlan(plan *physical.Plan, yield func([]schema.Value) error) (err error) {
 	if err := s.checkBytes(plan); err != nil {
 		return err
 	}

@@ -75,7 +75,7 @@ func (r *Result) Version() Version {
 	f := r.footprint
 	set := &f.read
 	v := Version{Repeatable: set.repeatable(), Blind: set.volatile && r.Withheld}
-	text := fmt.Append(nil, set.rules, set.definitions)
+	text := fmt.Append(nil, set.rules, set.definitions, r.Zone)
 	if !v.Blind {
 		text = f.appendDataVersions(text)
 		text = fmt.Append(text, r.Warnings, set.dropped)

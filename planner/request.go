@@ -11,8 +11,6 @@ import (
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -26,9 +24,9 @@ type Request struct {
 	AtTime   time.Time // run on the tables as they were then, unless At is set
 	MinIndex uint64    // first wait until this catalog index is applied here
 	Timeout  time.Duration
-	MaxBytes int64 // refuse when the estimate exceeds it, before anything is read; 0 is the engine's limit
-	MaxRows  int64 // fail when the result grows past it; 0 is the engine's limit
-	Zone     string
+	MaxBytes int64  // refuse when the estimate exceeds it, before anything is read; 0 is the engine's limit
+	MaxRows  int64  // fail when the result grows past it; 0 is the engine's limit
+	Zone     string // it overrides the session's, which overrides the platform's
 	Database string // of unqualified names; it overrides the session's
 	Cache    string // "use" (default) or "bypass"
 	DryRun   bool   // plan and estimate only
@@ -69,7 +67,8 @@ type Request struct {
 	TableID uint32 // of the table that CREATE TABLE ... AS makes, so that its caller recognizes it after a crash
 	Untimed bool   // the engine's timeout does not apply
 
-	jobTables map[string]uint32 // see JobStatement.Tables
+	jobTables  map[string]uint32 // see JobStatement.Tables
+	systemZone string            // what SYSTEM stands for; empty for UTC
 	// TestNoise replaces the secret noise of a release. Only tests set it: who knows it can subtract it.
 	TestNoise rand.Source
 
@@ -170,37 +169,18 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// withSessionDefaults fills the request's unset options from its session.
-func withSessionDefaults(req *Request) *Request {
+// withSessionDefaults fills the request's unset options from its session, and its zone from the platform's.
+func withSessionDefaults(req *Request, platformZone string) *Request {
 	out := *req
+	out.Zone, out.systemZone = cmp.Or(req.Zone, zoneName(zoneSetting(req.Session), platformZone)), platformZone
 	out.Dialect = cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect)
 	if req.Session == nil || len(req.Session.Settings) == 0 {
 		return &out
-	}
-	if out.Zone == "" {
-		out.Zone = zoneName(req.Session.Settings["time_zone"].S)
 	}
 	if !out.ExplicitQuotes && !out.AnsiQuotes {
 		out.AnsiQuotes = slices.Contains(strings.Split(req.Session.Settings["sql_mode"].S, ","), "ANSI_QUOTES")
 	}
 	return &out
-}
-
-// zoneName converts a time_zone value to a request's zone name. SYSTEM is UTC.
-func zoneName(value string) string {
-	if strings.EqualFold(value, "system") || value == "+00:00" {
-		return "UTC"
-	}
-	return value
-}
-
-func parseZone(zone string) (*time.Location, error) {
-	loc, err := expr.Location(zone)
-	if err != nil {
-		return nil, errs.New(errs.Invalid, "bad-parameter", "tz=%q is not a time zone", zone).
-			WithHint("use an IANA name such as Europe/Vienna, or an offset such as +01:00, with %%2B for + in a URL")
-	}
-	return loc, nil
 }
 
 // stricterLimit returns the stricter of two limits, where 0 means none.
@@ -209,14 +189,6 @@ func stricterLimit(a, b int64) int64 {
 		return b
 	}
 	return a
-}
-
-// SessionZone returns the time zone of a session.
-func SessionZone(s *sessions.State) *time.Location {
-	if zone, err := parseZone(zoneName(s.Settings["time_zone"].S)); err == nil { // SET has checked it
-		return zone
-	}
-	return time.UTC
 }
 
 // readsPast reports whether the request names a past version of the tables.

@@ -24,6 +24,7 @@ type Result struct {
 	Origins []bind.Origin // of each field, or nil; shared
 	// Tables lists what a query has read, without what is behind a granted view or a row policy. It is shared.
 	Tables []string
+	Zone   *time.Location // in which the statement ran
 	// CatalogIndex is the snapshot that the statement ran on, or the index after the change that it made. It is 0 if
 	// the principal may not learn indexes.
 	CatalogIndex uint64

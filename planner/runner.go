@@ -9,6 +9,14 @@ import (
 // Runner starts statements, as Engine.Query does.
 type Runner func(context.Context, *Request) (*Result, error)
 
+// InUTC returns a Runner for SQL that converts times by itself, as that of package cohort does.
+func (run Runner) InUTC() Runner {
+	return func(ctx context.Context, req *Request) (*Result, error) {
+		req.Zone = "UTC"
+		return run(ctx, req)
+	}
+}
+
 // Rows runs a statement with a small result to its end.
 func (run Runner) Rows(ctx context.Context, req *Request) (rows [][]schema.Value, _ []Warning, _ error) {
 	res, err := run(ctx, req)

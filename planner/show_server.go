@@ -83,7 +83,7 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 // showVariables lists the session's variables, or the server's own.
 func (h *showHandler) showVariables(global bool) *logical.Values {
 	v := textTable([]string{"Variable_name", "Value"})
-	vars := system.Variables()
+	vars := system.Globals(h.settings)
 	names := slices.Sorted(maps.Keys(vars)) // not every setting is a variable
 	if !global {
 		maps.Copy(vars, h.settings)

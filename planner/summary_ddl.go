@@ -48,7 +48,7 @@ func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
 		r := &materialize.Refresh{Table: t, Query: n.Query, Defines: true}
 		r.Before.Definition = summary.Definition{
 			Query: sqlparse.WithCollation(n.Text, s.caselessDefault()), Columns: n.Columns, Zone: s.req.Zone,
-			Database: s.req.CurrentDatabase(),
+			Database: s.req.CurrentDatabase(), Automatic: !n.Snapshot,
 		}
 		s.recordStudy(&r.Table, r.Before.Definition, t.Version > 0)
 		return s.runRefresh(r, s.req.SQL)
@@ -144,12 +144,6 @@ func (s *execution) runRefresh(r *materialize.Refresh, text string) (*Result, er
 		return nil, err
 	}
 
-	if r.Defines && !done.Automatic {
-		s.addWarning(Warning{Code: "refreshed-on-request", Message: fmt.Sprintf("%s does not follow new deliveries; "+
-			"run REFRESH MATERIALIZED VIEW %[1]s on a schedule, or group one table by _period, without a join, "+
-			"a subquery or a study's cohort",
-			r.Table.Name)})
-	}
 	counts := &logical.Values{}
 	if !r.Defines && informed {
 		counts = countsRow([]string{"parts", "rows"}, done.Parts, done.Rows)
@@ -229,7 +223,10 @@ func (h *showHandler) showSummary(t *schema.Table) (*logical.Values, error) {
 		return nil, naming.ErrWithheld(fmt.Sprintf("the query of materialized view %q", t.Name))
 	}
 
-	text := "CREATE MATERIALIZED VIEW `" + t.LocalName() + "`"
+	text := "CREATE SNAPSHOT VIEW `" + t.LocalName() + "`"
+	if state.Automatic {
+		text = "CREATE MATERIALIZED VIEW `" + t.LocalName() + "`"
+	}
 	if len(state.Columns) > 0 {
 		text += " (`" + strings.Join(state.Columns, "`, `") + "`)"
 	}

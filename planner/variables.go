@@ -46,7 +46,8 @@ func (s *variableSetter) store(next *sessions.State, x sqlparse.Setting, v schem
 	}
 
 	v, err := check(x, v)
-	if err == nil && v != system.Variables()[x.Name] {
+	isDefault := v == system.Variables()[x.Name] && x.Name != system.TimeZone // that default is the platform's
+	if err == nil && !isDefault {
 		next.Settings[x.Name] = v
 	}
 	return err
@@ -55,7 +56,7 @@ func (s *variableSetter) store(next *sessions.State, x sqlparse.Setting, v schem
 // checkFor returns nil for a variable that is unknown or cannot affect results.
 func (s *variableSetter) checkFor(name string) variableCheck {
 	switch name {
-	case "time_zone":
+	case system.TimeZone:
 		return s.timeZone
 	case "sql_mode":
 		return s.sqlMode
@@ -93,13 +94,14 @@ func (s *variableSetter) wrongValue(x sqlparse.Setting, v schema.Value, want str
 }
 
 func (s *variableSetter) timeZone(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
-	if loc, err := expr.Location(zoneName(v.S)); err == nil && v.Type.IsText() && v.S != "" {
+	if loc, err := expr.Location(zoneName(v.S, "")); err == nil && v.Type.IsText() && v.S != "" {
 		if c := v.S[0]; c == '+' || c == '-' {
 			v = schema.TextValue(loc.String())
 		}
 		return v, nil
 	}
-	e := s.wrongValue(x, v, "use an IANA name such as Europe/Vienna, an offset such as +01:00, or SYSTEM, which is UTC")
+	e := s.wrongValue(x, v,
+		"use an IANA name such as Europe/Vienna, an offset such as +01:00, or SYSTEM for the platform's zone")
 	errs.As(e).MySQL = 1298
 	return v, e
 }

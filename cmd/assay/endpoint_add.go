@@ -41,7 +41,7 @@ func (ec endpointCmd) addCommand() *cobra.Command {
 	fl.StringVar(&f.body.Description, "description", "", "what it answers")
 	fl.StringVar(&f.body.RunAs, "run-as", saved.RunAsCaller, "whose rights it runs with: caller or owner")
 	fl.StringVar(&f.body.Database, "database", "", "database of the tables that the query names without one")
-	fl.StringVar(&f.body.Zone, "tz", "", "time zone of the query (default UTC)")
+	fl.StringVar(&f.body.Zone, "tz", "", "time zone of the query (default: the platform's)")
 	fl.StringArrayVar(&f.params, "param", nil, "NAME:TYPE, or NAME:TYPE[] for a list; repeatable")
 	fl.StringArrayVar(&f.defaults, "default", nil, "NAME=VALUE: the value if a caller gives none; repeatable")
 	fl.StringArrayVar(&f.allowed, "allow", nil, "NAME=VALUE: one of the only values that it takes; repeatable")

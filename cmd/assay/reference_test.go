@@ -340,7 +340,6 @@ var builtMessages = map[string]string{
 	"object-region":      "the bucket is in another region",
 	"oidc-no-role":       "single sign-on gave you no role",
 	"quota-exceeded":     "a limit or budget of the user or network is used up",
-	"summary-behind":     "the materialized view is behind its tables",
 	"words-as-null":      "words count as NULL here: any that are returned or stored, and those with digits in a figure",
 }
 

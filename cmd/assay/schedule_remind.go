@@ -20,7 +20,7 @@ func (sc scheduleCmd) remindCommand() *cobra.Command {
 	}
 	fl := cmd.Flags()
 	fl.IntSliceVar(&spec.RemindDays, "days", []int{-3, 1}, "days from the due date on which to write; -3 is before it")
-	fl.StringVar(&spec.TimeZone, "tz", "", "time zone in which the mail goes out at 08:00 (default UTC)")
+	fl.StringVar(&spec.TimeZone, "tz", "", "time zone in which the mail goes out at 08:00 (default: the platform's)")
 	fl.StringArrayVar(&spec.Notify, "notify", nil, "webhook URL or mail address to tell if any hospital is reminded")
 	fl.StringVar(&spec.Description, "description", "", "what the schedule is for")
 	fl.BoolVar(&spec.Paused, "paused", false, "start no runs until it is resumed")

@@ -22,7 +22,7 @@ func TestUpgradeRefreshesRoundedSummaries(t *testing.T) {
 	p.stop()
 
 	p = serve(t, binary(t), data)
-	want("SELECT * FROM rates", "summary-behind")
+	want("SHOW CREATE VIEW rates", "CREATE SNAPSHOT VIEW") // it refreshed on request
 	queryCSV(t, p.url, "REFRESH MATERIALIZED VIEW rates")
 	want("SELECT ROUND(rate * 100000) FROM rates", "[15]")
 }

@@ -10,6 +10,7 @@ type View struct {
 	QueryColumns []string `json:"query_columns,omitempty"` // what the query of a plain view returned when it was saved
 	Definer      bool     `json:"definer,omitempty"`       // it is read with its owner's rights
 	Materialized bool     `json:"materialized,omitempty"`
+	Snapshot     bool     `json:"snapshot,omitempty"`  // a materialized view that keeps its rows until REFRESH
 	Database     string   `json:"database,omitempty"`  // of the tables that SQL names without one
 	TimeZone     string   `json:"time_zone,omitempty"` // of a materialized view
 }

@@ -18,7 +18,7 @@ type ScheduleSpec struct {
 	Cron             string `json:"cron,omitempty"`
 	OnDelivery       string `json:"on_delivery,omitempty"`        // a table
 	OnPeriodComplete string `json:"on_period_complete,omitempty"` // a table with expectations
-	TimeZone         string `json:"time_zone,omitempty"`          // of Cron, the statement and file names; default UTC
+	TimeZone         string `json:"time_zone,omitempty"`          // of Cron, the statement and file names
 
 	// Compare names a table with expectations, whose hospitals are compared whenever a period is complete.
 	Compare string `json:"compare,omitempty"`

@@ -161,7 +161,7 @@ func (c *connection) sendOutcome(res *planner.Result, row *batch.Batch) {
 func (c *connection) sendRows(
 	ctx context.Context, res *planner.Result, b *batch.Batch, format protocol.Format, account *quota.Account,
 ) (err error) {
-	rows := c.wire.NewRowWriter(res.Fields, format, c.zone())
+	rows := c.wire.NewRowWriter(res.Fields, format, timefmt.NewZone(res.Zone))
 	c.wire.BeginResult(res.Fields, protocol.Status{Flags: c.status().Flags}, originsOf(res)...)
 
 	for first, flushed := true, time.Now(); b != nil; first = false {
@@ -230,6 +230,8 @@ func (c *connection) addCondition(level string, errno int, message string) {
 	c.conditions = append(c.conditions, planner.Condition{Level: level, Code: cmp.Or(errno, 1105), Message: message})
 }
 
-func (c *connection) zone() *timefmt.Zone { return timefmt.NewZone(planner.SessionZone(c.session)) }
+func (c *connection) zone() *timefmt.Zone {
+	return timefmt.NewZone(planner.SessionZone(c.session, c.cfg.Catalog.Snapshot()))
+}
 
 func errClientGone() error { return errs.New(errs.Canceled, "query-canceled", "the client went away") }

@@ -261,7 +261,7 @@ func (h cohortHandlers) patient(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	req.SQL, req.Zone = results.History(), cmp.Or(req.Zone, zone)
+	req.SQL, req.Zone = results.History(), cmp.Or(req.Zone, zone, "UTC")
 	req.Params["patient"] = strings.TrimSpace(body.Subject)
 	format, err := negotiateFormat(r, paramsOf(r))
 	if err != nil {

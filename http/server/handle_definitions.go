@@ -96,7 +96,8 @@ func describeView(snap *catalog.Snapshot, t *schema.Table) (api.View, error) {
 	if t.Summary {
 		s, err := summary.Load(snap, t)
 		return api.View{
-			Name: t.Name, SQL: s.Query, Columns: s.Columns, Materialized: true, Database: s.Database, TimeZone: s.Zone,
+			Name: t.Name, SQL: s.Query, Columns: s.Columns, Materialized: true, Snapshot: !s.Automatic,
+			Database: s.Database, TimeZone: s.Zone,
 		}, err
 	}
 

@@ -54,10 +54,10 @@ func (h dictionaryHandlers) routes() []route {
 
 // runnerOf returns what runs statements within the limits of a request's caller.
 func runnerOf(r *http.Request, engine Engine) planner.Runner {
-	return func(ctx context.Context, req *planner.Request) (*planner.Result, error) {
+	return planner.Runner(func(ctx context.Context, req *planner.Request) (*planner.Result, error) {
 		req.Principal.Name = principalOf(r)
 		return stateOf(r).account.Query(ctx, engine, req)
-	}
+	}).InUTC()
 }
 
 func readerOf(r *http.Request, cat Catalog) cohort.Reader {

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/endpoint"
 	"github.com/assaydb/assay/raft/access"
 	savedjson "github.com/assaydb/assay/raft/jsontypes/saved"
+	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
@@ -117,6 +118,10 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	old, _ := h.auth.Endpoint(r.Context(), r.PathValue("name")) // zero if it is new
 	var err error
 	if def.SQL, err = fixDialect(r, def.SQL, body.Dialect, old.Body.SQL); err != nil {
+		return err
+	}
+	snap := h.store.Access.Catalog().Snapshot()
+	if def.Zone, err = platform.ZoneToSave(snap, def.Zone, old.Body.Zone, old.Version > 0); err != nil {
 		return err
 	}
 	options := putOptionsOf(r)

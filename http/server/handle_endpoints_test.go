@@ -185,6 +185,20 @@ func TestEndpointInDatabaseAndZone(t *testing.T) {
 	v.expect("GET /v1/q/e.csv?tz=UTC", 200, "109")
 }
 
+func TestEndpointRecordsThePlatformsZone(t *testing.T) {
+	const body = `{"sql":"SELECT 100 + HOUR(:t)",` +
+		`"parameters":[{"name":"t","type":"timestamp","default":"2025-03-01T09:00:00Z"}]}`
+	v := start(t, setup{}).visit(t)
+	v.expect("PUT /v1/endpoints/earlier "+body, 201, "")
+	v.expect(`PUT /v1/platform {"time_zone":"Asia/Tokyo"}`, 200, "")
+	v.expect("PUT /v1/endpoints/earlier "+body, 200, "")
+	v.expect("PUT /v1/endpoints/later "+body, 201, `"tz":"Asia/Tokyo"`)
+
+	v.expect("GET /v1/q/earlier.csv", 200, "109")
+	v.expect("GET /v1/q/later.csv", 200, "118")
+	v.expect("POST /v1/sql?format=table SELECT FROM_UNIXTIME(0)", 200, "1970-01-01T09:00:00+09:00")
+}
+
 // interruptedWriter runs a function when the first bytes of a response arrive.
 type interruptedWriter struct {
 	*httptest.ResponseRecorder

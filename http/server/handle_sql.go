@@ -203,7 +203,7 @@ func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f
 	}
 
 	body := &warningWriter{flushCloser: compressed, header: h, res: res}
-	options := encode.Options{Defuse: defuse, Doubles: paramsOf(r).flag("doubles")}
+	options := encode.Options{Zone: res.Zone, Defuse: defuse, Doubles: paramsOf(r).flag("doubles")}
 	options.Footnotes = r.Header.Get(api.FooterHeader) == "" // curl shows no headers or trailers
 	rows, err := encode.CopyRows(r.Context(), body, res, first, f, options, flusher(w, body))
 	if err == nil {
@@ -235,7 +235,7 @@ func (h sqlHandlers) serveFile(
 		return err
 	}
 
-	file := newResultFile(r, req, f, h.files.Dir())
+	file := newResultFile(r, res, f, h.files.Dir())
 	return h.files.Serve(w, r, download.Result{
 		Key: api.MustMarshal([]any{
 			stateOf(r).identity.CacheKey(), req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f,

@@ -20,9 +20,9 @@ type resultFile struct {
 	encoding string // the Content-Encoding, if any
 }
 
-func newResultFile(r *http.Request, req *planner.Request, f encode.Format, tempDir string) resultFile {
+func newResultFile(r *http.Request, res *planner.Result, f encode.Format, tempDir string) resultFile {
 	file := resultFile{format: f, options: encode.Options{
-		Zone: encode.Zone(req), TempDir: tempDir, Defuse: paramsOf(r).text("download") != "",
+		Zone: res.Zone, TempDir: tempDir, Defuse: paramsOf(r).text("download") != "",
 		Doubles: paramsOf(r).flag("doubles"),
 	}}
 	// Whoever asks for the length or a range means the plain bytes.

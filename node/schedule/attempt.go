@@ -121,10 +121,6 @@ func (a *attempt) perform(ctx context.Context) error {
 		return a.compare(ctx)
 	}
 	if !a.run.Executed {
-		if t, ok := a.cfg.Catalog.Snapshot().Table(a.def.Body.table()); ok && a.def.Body.Cron == "" {
-			a.catchUp(ctx, t.ID)
-		}
-
 		execute := a.execute
 		if a.def.Body.File != "" {
 			execute = a.export

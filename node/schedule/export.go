@@ -96,7 +96,7 @@ func (a *attempt) encodeResult(ctx context.Context, spool *os.File, l location) 
 	defer res.Close()
 
 	done := res.Transfer()
-	options := encode.Options{Zone: encode.Zone(req), TempDir: a.cfg.TempDir}
+	options := encode.Options{Zone: res.Zone, TempDir: a.cfg.TempDir}
 	a.run.Rows, err = encode.WriteAll(ctx, spool, res, l.format, options)
 	a.keepWarnings(res)
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
@@ -67,6 +68,12 @@ func (s *Scheduler) Put(
 	if err := saved.CheckName(name); err != nil {
 		return View{}, false, err
 	}
+	old, missing := s.definitions.Lookup(name)
+	spec.TimeZone, err = platform.ZoneToSave(s.cfg.Catalog.Snapshot(), spec.TimeZone, old.Body.TimeZone, missing == nil)
+	if err != nil {
+		return View{}, false, err
+	}
+
 	check := func(ctx context.Context) (access.StudyRef, error) { return s.Check(ctx, &spec) }
 	options.Study, err = s.definitions.TryAsOwner(ctx, name, options.Owner, check)
 	if err != nil {

@@ -30,7 +30,7 @@ type Spec struct {
 	Cron             string `json:"cron,omitempty"`
 	OnDelivery       string `json:"on_delivery,omitempty"`        // a table
 	OnPeriodComplete string `json:"on_period_complete,omitempty"` // a table with expectations
-	TimeZone         string `json:"time_zone,omitempty"`          // of Cron, the statement and file names; default UTC
+	TimeZone         string `json:"time_zone,omitempty"`          // of Cron, the statement and file names
 
 	// Remind names a table with expectations. Instead of running SQL, the schedule then mails the contacts of the
 	// hospitals that owe a period, at 08:00 on each of RemindDays, which count from the due date: -3 is before it.
@@ -207,6 +207,7 @@ func (s *Spec) request(run *Run) *planner.Request {
 	maps.DeleteFunc(params, func(name string, _ any) bool { return !s.uses(name) })
 
 	return &planner.Request{
-		SQL: s.SQL, Params: params, Zone: s.TimeZone, Database: s.Database, Key: run.ID, Detached: true,
+		SQL: s.SQL, Params: params, Zone: cmp.Or(s.TimeZone, "UTC"), Database: s.Database,
+		Key: run.ID, Detached: true,
 	}
 }

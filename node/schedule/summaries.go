@@ -94,22 +94,6 @@ func changedSince(snap *catalog.Snapshot, table uint32, index uint64) bool {
 	return was != is || len(snap.SlotsChanged(table, index)) > 0
 }
 
-// catchUp refreshes the views that follow a table, and those that follow them. A run that the table triggers would
-// otherwise overtake them, and miss the very rows that it is about. One that fails leaves its warning on the run.
-func (s *Scheduler) catchUp(ctx context.Context, table uint32) {
-	snap := s.cfg.Catalog.Snapshot()
-	for _, t := range summariesIn(snap) {
-		state, err := summary.Load(snap, t)
-		_, failing := snap.Document(catalog.SummaryFailureKind, t.ID, "")
-		if err != nil || failing || !state.Automatic || state.Base != table {
-			continue
-		}
-		if !summary.LagOf(snap, s.access.Policy(), t, state).Behind() || s.Refresh(ctx, t) == nil {
-			s.catchUp(ctx, t.ID)
-		}
-	}
-}
-
 // Refresh brings a materialized view up to date with its owner's rights.
 func (s *Scheduler) Refresh(ctx context.Context, t *schema.Table) error {
 	return s.inTurn(ctx, t, s.refresh)

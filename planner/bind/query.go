@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -32,6 +33,7 @@ func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
 	st.names.collations, st.storedFunctions = &st.totals.collations, &storedBinder{st, cat}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement(), st.totals.markVolatile)
+	st.functions.SystemZone = st.session.settings[system.SystemTimeZone].S
 	st.names.functions, st.names.passedOn = st.functions, st.passedOn
 	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
 

@@ -41,7 +41,7 @@ func (s *session) bindVariable(v *sqlparse.Variable) (expr.Expr, error) {
 		return &expr.Literal{Value: val}, nil
 	}
 
-	vars := system.Variables()
+	vars := system.Globals(s.settings)
 	if val, ok := vars[name]; ok {
 		return &expr.Literal{Value: val}, nil
 	}

@@ -4,11 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"time"
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/expr"
 )
 
 // CopyRows encodes a result whose first batch, b, has already been fetched. It calls flush after each batch and returns
@@ -55,17 +53,6 @@ func WriteAll(ctx context.Context, w io.Writer, res *planner.Result, f Format, o
 		return 0, err
 	}
 	return CopyRows(ctx, w, res, first, f, opts, func() error { return nil })
-}
-
-// Zone returns the time zone of a request that the planner has accepted.
-func Zone(req *planner.Request) *time.Location {
-	if req.Zone == "" && req.Session != nil {
-		return planner.SessionZone(req.Session)
-	}
-	if zone, err := expr.Location(req.Zone); err == nil {
-		return zone
-	}
-	return time.UTC
 }
 
 // WarningsJSON is the value of "warnings" in a JSON result, nil if there are none.

@@ -25,11 +25,13 @@ type tableWriter struct {
 	sample    [][]string
 	bytes     int // size of sample
 	footnotes bool
+	spelling  spelling
 	streaming bool // widths are fixed and the header is written
 }
 
-func newTable(w io.Writer, fields []batch.Field, footnotes bool) *tableWriter {
-	t := &tableWriter{sink: sink{w: w}, fields: fields, widths: make([]int, len(fields)), footnotes: footnotes}
+func newTable(w io.Writer, fields []batch.Field, opts Options) *tableWriter {
+	t := &tableWriter{sink: sink{w: w}, fields: fields, widths: make([]int, len(fields)), footnotes: opts.Footnotes}
+	t.spelling.zone = opts.Zone
 	for i, f := range fields {
 		t.widths[i] = text.StringWidth(printable(f.Name))
 	}
@@ -40,7 +42,7 @@ func (t *tableWriter) Batch(b *batch.Batch) error {
 	return t.rows(b, func(row int) {
 		cells := make([]string, len(b.Cols))
 		for i, v := range b.Cols {
-			cells[i] = cellText(v, row)
+			cells[i] = t.cellText(v, row)
 		}
 		if t.streaming {
 			t.line(cells)
@@ -68,11 +70,11 @@ func (t *tableWriter) width() (sum int) {
 	return sum
 }
 
-func cellText(v *batch.Vector, row int) string {
+func (t *tableWriter) cellText(v *batch.Vector, row int) string {
 	if v.IsNull(row) {
 		return "NULL"
 	}
-	return printable(string(appendPlain(nil, v, row)))
+	return printable(string(t.spelling.append(nil, v, row)))
 }
 
 // printable escapes control characters, which would break the line or be interpreted by a terminal.

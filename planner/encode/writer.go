@@ -86,7 +86,7 @@ type Footer struct {
 type Options struct {
 	Defuse bool // CSV and TSV: add a byte order mark, and escape cells that a spreadsheet would run as formulas
 
-	Zone    *time.Location // in which a workbook shows times; nil is UTC
+	Zone    *time.Location // in which a workbook or table shows times; nil is UTC
 	TempDir string         // where a large workbook is spooled
 
 	NoElapsed bool // the statistics give 0 for the time
@@ -139,7 +139,7 @@ func newWriter(f Format, w io.Writer, fields []batch.Field, opts Options) (Write
 	case TSV:
 		return newTSV(w, fields, opts), nil
 	case Table:
-		return newTable(w, fields, opts.Footnotes), nil
+		return newTable(w, fields, opts), nil
 	case Arrow:
 		return newArrow(w, fields, opts.Warnings), nil
 	case Feather:

@@ -64,7 +64,7 @@ func (c *Call) Bind(req *planner.Request, given map[string][]string) error {
 
 	body := c.def.Body
 	req.SQL, req.Endpoint = body.SQL, c.def.Name
-	req.Zone = cmp.Or(req.Zone, body.Zone)
+	req.Zone = cmp.Or(req.Zone, body.Zone, "UTC") // one that was saved without a zone does not follow the platform
 	req.Database = body.Database
 	req.ReadOnly, req.Detached = true, true
 	req.Session = nil // it would change what the query means

@@ -64,7 +64,7 @@ func Check(ctx context.Context, engine Engine, e *saved.Endpoint) (access.StudyR
 
 func describe(ctx context.Context, engine Engine, e *saved.Endpoint, samples map[string]any) (access.StudyRef, error) {
 	res, err := engine.Query(ctx, &planner.Request{
-		SQL: e.SQL, Params: samples, Zone: e.Zone, Database: e.Database, Describe: true, ReadOnly: true,
+		SQL: e.SQL, Params: samples, Zone: cmp.Or(e.Zone, "UTC"), Database: e.Database, Describe: true, ReadOnly: true,
 	})
 	if err != nil {
 		return "", err

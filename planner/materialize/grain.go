@@ -152,26 +152,31 @@ func limitToParts(group logical.Aggregate, grain summary.Grain, lag summary.Lag)
 		return &group, keys
 	}
 
-	sources := sourcesByPeriod(lag)
-	periods := slices.Sorted(maps.Keys(sources))
-	cond := inTexts(group.Keys[period], periods...)
+	var sourceKey expr.Expr
 	if grain == summary.BySlot {
-		var slots []expr.Expr
-		for _, p := range periods {
-			slots = append(slots,
-				logical.And(inTexts(group.Keys[period], p), inTexts(group.Keys[source], sources[p]...)))
-		}
-		cond = slots[0]
-		if len(slots) > 1 {
-			cond = &expr.Logic{Op: expr.Or, Operands: slots}
-		}
+		sourceKey = group.Keys[source]
 	}
-	group.Input = &logical.Filter{Input: group.Input, Cond: cond}
+	group.Input = &logical.Filter{Input: group.Input, Cond: inParts(group.Keys[period], sourceKey, grain, lag)}
 	return &group, keys
 }
 
-// Periods lists those in which some part is behind, in order.
-func Periods(lag summary.Lag) []string { return slices.Sorted(maps.Keys(sourcesByPeriod(lag))) }
+// inParts returns the condition that a row belongs to a part that is behind. Only BySlot reads the source.
+func inParts(period, source expr.Expr, grain summary.Grain, lag summary.Lag) expr.Expr {
+	sources := sourcesByPeriod(lag)
+	periods := slices.Sorted(maps.Keys(sources))
+	if grain != summary.BySlot {
+		return inTexts(period, periods...)
+	}
+
+	var slots []expr.Expr
+	for _, p := range periods {
+		slots = append(slots, logical.And(inTexts(period, p), inTexts(source, sources[p]...)))
+	}
+	if len(slots) == 1 {
+		return slots[0]
+	}
+	return &expr.Logic{Op: expr.Or, Operands: slots}
+}
 
 func sourcesByPeriod(lag summary.Lag) map[string][]string {
 	sources := map[string][]string{}

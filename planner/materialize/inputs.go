@@ -16,6 +16,8 @@ import (
 func (r *Refresh) bindQuery() (logical.Node, error) {
 	p := r.path
 	plans := p.Reads().Plans
+	readsClock := false // or RAND; Reads.Volatile is then left with attached files, whose changes the catalog records
+	p.Binder.Volatile = &readsClock
 	tree, err := p.BindComputed(store.Source{Query: r.Query, Names: r.Before.Columns}, &r.Table)
 	if err != nil {
 		return nil, err
@@ -34,12 +36,17 @@ func (r *Refresh) bindQuery() (logical.Node, error) {
 		return nil, errs.New(errs.Meaning, errcode.ViewRecursion, "materialized view %q reads itself", r.Table.Name)
 	}
 
-	// A recursive CTE has run by now, and is no longer in the tree.
-	if tables == 1 && read.Plans == plans && read.SystemTable == "" && !read.Volatile {
-		r.after.Grain, r.after.Base = grainOf(tree)
+	changesByItself := readsClock || read.SystemTable != ""
+	if changesByItself && r.Defines && r.after.Automatic {
+		return nil, errs.New(errs.Meaning, "view-volatile", "%q cannot be kept current: its query reads the clock, "+
+			"the connection, RAND or a system table", r.Table.Name).
+			WithHint("write CREATE SNAPSHOT VIEW to keep its rows until REFRESH, or CREATE VIEW to compute them " +
+				"for each query")
 	}
-	if r.Defines {
-		r.after.Automatic = r.after.Grain != summary.Whole
+
+	// A recursive CTE has run by now, and is no longer in the tree.
+	if tables == 1 && read.Plans == plans && !changesByItself && !read.Volatile {
+		r.after.Grain, r.after.Base = grainOf(tree)
 	}
 	return tree, nil
 }

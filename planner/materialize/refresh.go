@@ -30,27 +30,18 @@ type Refresh struct {
 type Outcome struct {
 	Parts, Rows int64
 	Index       uint64 // of the commit; 0 if there was none
-	Automatic   bool   // the view follows the deliveries of its table
 }
 
 // Run computes what is behind and commits it. Call it once.
 func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
-	r.path = p
-	tree, err := r.bindQuery()
+	tree, err := r.prepare(p)
 	if err != nil {
-		return out, err
-	}
-	if err := r.protect(); err != nil {
-		return out, err
-	}
-	if tree, err = r.inheritSubject(tree); err != nil {
 		return out, err
 	}
 	if err := r.define(); err != nil {
 		return out, err
 	}
 
-	out.Automatic = r.after.Automatic
 	lag := r.lag()
 	if !lag.Behind() || p.DryRun {
 		return out, nil
@@ -63,6 +54,19 @@ func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
 		out.Rows += r.cmd.Parts[i].Delivery.Accepted
 	}
 	return out, err
+}
+
+// prepare returns the plan of the view's rows, and gives r.Table their columns and traits.
+func (r *Refresh) prepare(p *store.Path) (logical.Node, error) {
+	r.path = p
+	tree, err := r.bindQuery()
+	if err != nil {
+		return nil, err
+	}
+	if err := r.protect(); err != nil {
+		return nil, err
+	}
+	return r.inheritSubject(tree)
 }
 
 // lag returns what must be recomputed.

@@ -108,6 +108,7 @@ type CreateView struct {
 
 	Materialized bool
 	IfNotExists  bool // only if Materialized
+	Snapshot     bool // likewise; it keeps its rows until REFRESH
 }
 
 func (*CreateView) statement() {}

@@ -22,14 +22,13 @@ func (*RefreshTable) statement() {}
 func parseMaterialized(s *lex.Source) (Statement, error) {
 	r := &wordReader{src: s}
 	switch {
-	case r.accept("CREATE MATERIALIZED VIEW"):
-		ifNotExists := r.accept("IF NOT EXISTS")
-		return parseAs(r, "CREATE VIEW", func(n *CreateView) { n.Materialized, n.IfNotExists = true, ifNotExists })
-	case r.accept("CREATE OR REPLACE MATERIALIZED VIEW"):
-		return parseAs(r, "CREATE VIEW", func(n *CreateView) { n.Materialized, n.Replace = true, true })
-	case r.accept("DROP MATERIALIZED VIEW"):
+	case r.accept("CREATE MATERIALIZED VIEW", "CREATE SNAPSHOT VIEW"):
+		return parseCreateMaterialized(r, false)
+	case r.accept("CREATE OR REPLACE MATERIALIZED VIEW", "CREATE OR REPLACE SNAPSHOT VIEW"):
+		return parseCreateMaterialized(r, true)
+	case r.accept("DROP MATERIALIZED VIEW", "DROP SNAPSHOT VIEW"):
 		return parseAs(r, "DROP VIEW", func(n *DropView) { n.Materialized = true })
-	case r.accept("SHOW CREATE MATERIALIZED VIEW"):
+	case r.accept("SHOW CREATE MATERIALIZED VIEW", "SHOW CREATE SNAPSHOT VIEW"):
 		return parseAs(r, "SHOW CREATE VIEW", func(*Show) {})
 	case r.accept("REFRESH TABLE"):
 		p := &clientParser{*r}
@@ -39,7 +38,7 @@ func parseMaterialized(s *lex.Source) (Statement, error) {
 		}
 		return n, p.err
 	case r.accept("REFRESH"):
-		if !r.accept("MATERIALIZED VIEW") {
+		if !r.accept("MATERIALIZED VIEW", "SNAPSHOT VIEW") {
 			r.fail("MATERIALIZED VIEW or TABLE")
 		}
 		r.accept("CONCURRENTLY") // PostgreSQL's word for what always holds: readers do not wait
@@ -51,6 +50,16 @@ func parseMaterialized(s *lex.Source) (Statement, error) {
 		return n, p.err
 	}
 	return nil, nil
+}
+
+// parseCreateMaterialized parses what follows the word VIEW.
+func parseCreateMaterialized(r *wordReader, replace bool) (Statement, error) {
+	snapshot := strings.EqualFold(r.src.RawAt(r.at-2), "SNAPSHOT")
+	ifNotExists := !replace && r.accept("IF NOT EXISTS")
+	return parseAs(r, "CREATE VIEW", func(n *CreateView) {
+		n.Materialized, n.Snapshot = true, snapshot
+		n.Replace, n.IfNotExists = replace, ifNotExists
+	})
 }
 
 // parseAs parses the statement with a shorter verb in place of the words read so far. Padding keeps all offsets.

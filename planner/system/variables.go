@@ -13,6 +13,21 @@ const ServerVersion = "8.4.0-assay"
 // MaxPacketBytes bounds a command of a MySQL client, with its parameters.
 const MaxPacketBytes = 4 << 20
 
+// The variables that name the session's time zone and the platform's.
+const (
+	TimeZone       = "time_zone"
+	SystemTimeZone = "system_time_zone"
+)
+
+// Globals returns the server's own variables, given the settings of a statement.
+func Globals(settings map[string]schema.Value) map[string]schema.Value {
+	vars := Variables()
+	if zone, ok := settings[SystemTimeZone]; ok {
+		vars[TimeZone], vars[SystemTimeZone] = zone, zone
+	}
+	return vars
+}
+
 // Variables returns the defaults of the system variables. Most exist only because MySQL clients read them on connect.
 func Variables() map[string]schema.Value {
 	text := schema.TextValue
@@ -45,8 +60,8 @@ func Variables() map[string]schema.Value {
 		"max_allowed_packet": number(MaxPacketBytes),
 		"sql_mode": text(
 			"ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO"),
-		"time_zone":                text("+00:00"),
-		"system_time_zone":         text("UTC"),
+		TimeZone:                   text("+00:00"),
+		SystemTimeZone:             text("UTC"),
 		"lower_case_table_names":   number(1),
 		"read_only":                number(0),
 		"character_set_client":     text("utf8mb4"),

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"strings"
@@ -17,7 +18,7 @@ const RecordName = "settings"
 
 // Settings are what the stewards decide once.
 type Settings struct {
-	// TimeZone is that in which the console shows times and counts days. It is empty, for UTC, until it is chosen.
+	// TimeZone is that of every statement that names no other. It is empty, for UTC, until it is chosen.
 	TimeZone string `json:"time_zone"`
 }
 
@@ -26,6 +27,16 @@ func Of(snap *catalog.Snapshot) (s Settings, err error) {
 	body, _ := snap.Records(catalog.PlatformKind).Get(RecordName)
 	err = storedjson.Decode(body, &s, "the platform's time zone")
 	return s, err
+}
+
+// ZoneToSave returns the zone that an endpoint or schedule is stored with. Unless it names one, a new one records the
+// platform's, and one that exists keeps what it had, so that its answers never change unasked. Empty means UTC.
+func ZoneToSave(snap *catalog.Snapshot, named, stored string, exists bool) (string, error) {
+	if named != "" || exists {
+		return cmp.Or(named, stored), nil
+	}
+	settings, err := Of(snap)
+	return settings.TimeZone, err
 }
 
 // CheckZone accepts the empty text, and the zones that browsers know too.

@@ -2,7 +2,7 @@
 //
 // The view is a table with one delivery for each part: a period, a slot, or the whole result (see [Grain]). A refresh
 // stores its rows and its [State] with one catalog command. [LagOf] compares that state with a later snapshot. The
-// planner uses the [Lag] to warn readers and to choose what to recompute, and node/schedule to start a refresh.
+// planner uses the [Lag] to choose what to compute for a reader or a refresh, and node/schedule to start a refresh.
 //
 // Test it with: make test PKG=./bench/permissions
 package summary

@@ -14,13 +14,26 @@ type Lag struct {
 	Parts map[catalog.Slot]bool // these are out of date
 	All   bool                  // any part may be
 
-	// Urgent means that even a view that is refreshed on request must not wait: a rule or a policy's list has changed
-	// or people were erased, so it may show what it should not, or a restore has lost some of its rows.
+	// Urgent means that even a snapshot must be refreshed: a rule or a policy's list has changed or
+	// people were erased, so it may show what it should not, or a restore has lost some of its rows.
 	Urgent bool
 }
 
 // Behind reports whether the view may differ from its query.
 func (l Lag) Behind() bool { return l.All || len(l.Parts) > 0 }
+
+// Covers reports whether l includes every part of other.
+func (l Lag) Covers(other Lag) bool {
+	if l.All || other.All {
+		return l.All
+	}
+	for part := range other.Parts {
+		if !l.Parts[part] {
+			return false
+		}
+	}
+	return true
+}
 
 // LagOf compares a materialized view with its inputs in snap, which may be historical. policy is today's.
 func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s State) Lag {
@@ -55,10 +68,25 @@ func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s 
 	return lag
 }
 
-// UpstreamBehind reports whether the state's query reads another materialized view that is behind.
+// UpstreamBehind reports whether the state's query reads another materialized view that is behind. A snapshot is never
+// behind, whatever it was made from.
 func UpstreamBehind(snap *catalog.Snapshot, policy *access.Policy, s State) bool {
-	return slices.ContainsFunc(upstream(snap, s.Inputs), func(t *schema.Table) bool {
+	seen := map[uint32]bool{}
+	for queue := slices.Clone(s.Inputs); len(queue) > 0; queue = queue[1:] {
+		t, ok := snap.TableByID(queue[0].ID)
+		if !ok || !t.Summary || queue[0].List || seen[t.ID] {
+			continue
+		}
+		seen[t.ID] = true
+
 		state, err := Load(snap, t)
-		return err != nil || LagOf(snap, policy, t, state).Behind()
-	})
+		if err != nil || !state.Automatic {
+			continue
+		}
+		if LagOf(snap, policy, t, state).Behind() {
+			return true
+		}
+		queue = append(queue, state.Inputs...)
+	}
+	return false
 }

@@ -19,7 +19,7 @@ type Definition struct {
 	Columns   []string `json:"columns,omitempty"`  // nil for the query's own names
 	Database  string   `json:"database,omitempty"` // of unqualified names
 	Zone      string   `json:"zone,omitempty"`
-	Automatic bool     `json:"automatic,omitempty"` // it follows the deliveries of its table
+	Automatic bool     `json:"automatic,omitempty"` // false for a snapshot, which keeps its rows until REFRESH
 }
 
 // Grain is the unit in which a materialized view is recomputed.

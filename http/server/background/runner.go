@@ -261,8 +261,8 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 		q.res, q.CatalogIndex = res, res.CatalogIndex
 		q.Tables, q.Origins = res.Tables, originsOf(res)
 		q.Study = res.ReadThrough.Name()
-		if zone := encode.Zone(req); zone != time.UTC {
-			q.Zone = zone.String()
+		if res.Zone != time.UTC {
+			q.Zone = res.Zone.String()
 		}
 	})
 	rows, size, err := saveResult(ctx, r.path(q.ID, resultFile), res, r.cfg.MaxResult)

@@ -15,7 +15,9 @@ type Binder struct {
 	report       *diag.Reporter
 	env          *expr.Env
 	divIncrement int
-	onClock      func()
+
+	SystemZone string // what SYSTEM stands for in CONVERT_TZ; empty for UTC
+	onClock    func()
 }
 
 // NewBinder returns a binder that folds constants in env. divIncrement is the session's div_precision_increment.

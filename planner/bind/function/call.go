@@ -31,6 +31,9 @@ func (b *Binder) BindCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error)
 	if out, err := b.bindPostgresPattern(e, args); out != nil || err != nil {
 		return out, err
 	}
+	if e.Name == "convert_tz" {
+		args = b.withSystemZone(args)
+	}
 	if e.Unit != "" {
 		args = withUnitArg(e, args)
 	}

@@ -212,6 +212,7 @@ func (c *cluster) read(ctx context.Context) (set, error) {
 			found[key] = o
 		}
 	}
+	nameZones(found)
 	return found, nil
 }
 

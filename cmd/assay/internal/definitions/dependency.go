@@ -26,7 +26,7 @@ func queryOf(d definition) query {
 	case *view:
 		return query{d.SQL, text(d.Columns), d.Owner, d.Definer}
 	case *materializedView:
-		return query{d.SQL, text(d.Columns, d.Database, d.TimeZone), d.Owner, true}
+		return query{d.SQL, text(d.Columns, d.Snapshot, d.Database, d.TimeZone), d.Owner, true}
 	case *endpoint:
 		parameters := append([]saved.Parameter{}, d.Parameters...)
 		for i := range parameters {

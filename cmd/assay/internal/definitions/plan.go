@@ -61,6 +61,7 @@ func NewPlan(ctx context.Context, server Server, dir string, options Options) (*
 		return nil, err
 	}
 	keepEmails(declared, live)
+	keepZones(declared, live)
 
 	p.live, p.fences = live, takeFences(live, declared)
 	differing := slices.DeleteFunc(declared.sorted(), func(o *object) bool {

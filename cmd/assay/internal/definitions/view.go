@@ -26,6 +26,7 @@ type view struct {
 type materializedView struct {
 	Name     string   `json:"name"`
 	Columns  []string `json:"columns,omitempty"`
+	Snapshot bool     `json:"snapshot,omitempty"`
 	Database string   `json:"database,omitempty"`
 	TimeZone string   `json:"time_zone,omitempty"`
 	Owner    string   `json:"owner,omitempty"`
@@ -42,7 +43,7 @@ func readViews(ctx context.Context, c *cluster, into set) error {
 			into.add(&view{v.Name, v.Columns, v.Definer, c.ownerOf("view", v.Name), pinColumns(ctx, c, v)})
 			continue
 		}
-		m := &materializedView{Name: v.Name, Columns: v.Columns, SQL: v.SQL}
+		m := &materializedView{Name: v.Name, Columns: v.Columns, Snapshot: v.Snapshot, SQL: v.SQL}
 		m.Database, m.TimeZone = unless(schema.DefaultDatabase, v.Database), unless("UTC", v.TimeZone)
 		m.Owner = c.ownerOf(m.kind(), v.Name)
 		into.add(m)
@@ -127,10 +128,11 @@ func (v *materializedView) put(ctx context.Context, c *cluster, _ definition) er
 	if err != nil {
 		return err
 	}
-	st := client.Statement{
-		SQL:      "CREATE OR REPLACE MATERIALIZED VIEW " + name + asQuery(v.Columns, v.SQL),
-		Database: v.Database, TimeZone: v.TimeZone,
+	create := "CREATE OR REPLACE MATERIALIZED VIEW "
+	if v.Snapshot {
+		create = "CREATE OR REPLACE SNAPSHOT VIEW "
 	}
+	st := client.Statement{SQL: create + name + asQuery(v.Columns, v.SQL), Database: v.Database, TimeZone: v.TimeZone}
 	st.Owner = v.Owner
 	return c.run(ctx, st)
 }

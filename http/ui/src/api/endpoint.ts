@@ -34,9 +34,9 @@ export const declare = (sql: string, name: string): Parameter => ({
 });
 
 /** The values with which the statement ran become the defaults. */
-export function createEndpoint(name: string, { sql, params = {} }: Statement) {
+export function createEndpoint(name: string, { sql, params = {}, zone = "UTC" }: Statement) {
   const parameters = parameterNames(sql).map((key) => ({ ...declare(sql, key), default: params[key] }));
-  return createNew(v1`/endpoints/${name}`, { sql, parameters });
+  return createNew(v1`/endpoints/${name}`, { sql, parameters, tz: zone || undefined });
 }
 
 /** Reads numbers among the values as text, so that saving again cannot round them. */

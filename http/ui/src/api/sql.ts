@@ -3,15 +3,12 @@ import { attended } from "./attended";
 import { call, follow, type Params, read, request, v1 } from "./http";
 import type { Query, Statement } from "./types";
 
-export function postStatement(
-  path: string,
-  { sql, params, filters, rows_behind, all_behind, slot_behind, completeOnly, session = "", from }: Statement,
-  options?: Params,
-  abort?: AbortSignal,
-) {
+export function postStatement(path: string, statement: Statement, options?: Params, abort?: AbortSignal) {
+  const { sql, params, filters, rows_behind, all_behind, slot_behind } = statement;
+  const { completeOnly, session = "", zone = "UTC", from } = statement;
   return request("POST", path, {
     body: { sql, params, filters, rows_behind, all_behind, slot_behind },
-    params: { complete_only: completeOnly ? "true" : "", ...options },
+    params: { complete_only: completeOnly ? "true" : "", tz: zone, ...options },
     headers: { "Assay-Session": session, ...(from && { "Assay-From": from }) },
     abort,
     showsWarnings: true,

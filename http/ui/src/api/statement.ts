@@ -19,6 +19,9 @@ export const isListParameter = (sql: string, name: string) =>
 export const isQuery = (sql: string) =>
   /^[\s(]*(SELECT|WITH|SHOW|DESC|EXPLAIN|SUMMARIZE|VALUES|TABLE|FROM)/i.test(codeOf(sql));
 
+/** Reports whether a statement converts times from or to UTC by itself, as Ask's SQL does, and so must run in UTC. */
+export const convertsTimes = (sql: string) => /\bCONVERT_TZ\(.*'UTC'/s.test(sql);
+
 /** Such a statement is kept out of the URL, the draft and the history. */
 export const holdsPassword = (sql: string) => /\b(IDENTIFIED\s+(BY|WITH)|SET\s+PASSWORD)\b/i.test(sql);
 

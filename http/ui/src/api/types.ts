@@ -240,6 +240,8 @@ export interface Query extends Work {
   /** The tables and views that it read, and the column of one that each column of its result shows. */
   tables?: string[];
   origins?: { table?: string; column?: string }[];
+  /** The time zone in which it ran, unless that is UTC. */
+  tz?: string;
   /** The study through which it read its patients. */
   study?: string;
 }
@@ -259,6 +261,8 @@ export interface Statement {
   params?: Record<string, string>;
   /** The token of the editor's variables. Other statements run without any. */
   session?: string;
+  /** The time zone in which it runs; "" for the session's or else the platform's. The console's own SQL runs in UTC. */
+  zone?: string;
   filters?: QueryFilter[];
   /** Asks for the rows from which the group with these values is computed, by the names of the result's columns. */
   rows_behind?: Record<string, string | null>;

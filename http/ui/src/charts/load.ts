@@ -43,7 +43,7 @@ export async function findBins(
 }
 
 export function spanSQL(span: (typeof SPANS)[number], time: string, zone?: string): string {
-  const column = zone ? `CONVERT_TZ(${time}, 'UTC', ${quoteText(zone)})` : time;
+  const column = zone ? `CONVERT_TZ(${time}, @@time_zone, ${quoteText(zone)})` : time;
   if (span === "quarter") return `CONCAT(DATE_FORMAT(${column}, '%Y-Q'), QUARTER(${column}))`;
   return `DATE_FORMAT(${column}, '${{ day: "%Y-%m-%d", month: "%Y-%m", year: "%Y" }[span]}')`;
 }

@@ -125,13 +125,13 @@ function bandNames(cells: Cell[]): Names | undefined {
 /** Gives the columns of a result that hold hospitals or tests their names. The cells stay codes. */
 export async function withNames(
   head: Rows,
-  { origins = [], tables: used = [] }: Query,
+  { origins = [], tables: used = [], tz }: Query,
   tables: Table[],
 ): Promise<Rows> {
   const columns = head.columns.map(async (each, i) => {
     const { table = "", column = "" } = origins[i] ?? {};
     const isHospital = each.type === "VARCHAR" && /(^|_)(hospital|source)$/i.test(each.name);
-    // In SQL that a person wrote, a computed time may be a local one already.
+    // In SQL that a person wrote for UTC, a computed time may be a local one already.
     const { screen } = route.value;
     const isInstant = each.type === "TIMESTAMP" && screen !== "sql" && (screen === "ask" || !!column);
     const results = (table ? [table] : used).map((name) => resultsNamed(name, tables)).find(Boolean);
@@ -139,7 +139,7 @@ export async function withNames(
     if (bands) return { ...each, names: bands, hidesCodes: true };
     return {
       ...each,
-      zone: isInstant ? zoneOfTable(results) : undefined,
+      zone: (each.type === "TIMESTAMP" && tz) || (isInstant ? zoneOfTable(results) : undefined),
       names: await namesFor(table, isHospital ? "_source" : column, tables),
     };
   });

@@ -18,6 +18,9 @@ function checksum(sql: string): string {
   return (hash >>> 0).toString(36);
 }
 
+/** Returns the time zone of a card. Only one that was written in the platform's zone records it, in its view. */
+export const zoneOfCard = ({ view = "" }: Asked) => parseRoute(view).params.tz || "UTC";
+
 /** Ties a question to its SQL, which a script may change later without a look at the question. */
 export function viewFor({ view, sql = "" }: Asked, more?: Params): string | undefined {
   const { screen, params } = parseRoute(view ?? "");

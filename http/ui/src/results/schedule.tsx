@@ -57,7 +57,7 @@ function alertOf({ statement, head, labels, kept }: Props, values: Values): Aler
   const wanted = column ? { column, label: labels?.[column], comparison, threshold, unit: inUnit } : undefined;
   const sql = scheduledSQL(statement, head.columns, wanted);
   const view = viewFor({ view: stateOf("ask", route.value.params), sql }, { ...kept, alert: JSON.stringify(wanted) });
-  return { ...rest, sql, view, notify: addresses };
+  return { time_zone: "UTC", ...rest, sql, view, notify: addresses };
 }
 
 /** Turns a question into a schedule. Its SQL converts times by itself, so the schedule has to run in UTC. */

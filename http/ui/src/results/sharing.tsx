@@ -5,6 +5,7 @@ import { call, type Params, readAll, v1 } from "../api/http";
 import { me } from "../api/me";
 import type { Query, SavedQuery, Statement } from "../api/types";
 import { type ChartSpec, hasNumbers } from "../charts/spec";
+import { platformZone } from "../lib/zone";
 import { linkTo, navigate, route, stateOf } from "../state/route";
 import { notify } from "../state/toast";
 import { words } from "../text/dashboards";
@@ -37,9 +38,9 @@ interface Props {
 
 export function Sharing(props: Props) {
   const { statement, query, head, spec, title, labels, initial } = props;
-  const { sql, params, session } = statement;
+  const { sql, params, session, zone } = statement;
   // The editor may have moved on since the statement ran, and a result belongs to the user who ran it.
-  const editor = route.value.screen === "sql" && { q: "", params: "", run: "" };
+  const editor = route.value.screen === "sql" && { q: "", params: "", run: "", tz: zone || platformZone.value };
   const viewOf = (tab?: string) =>
     stateOf(route.value.screen, { ...route.value.params, ...props.kept, ...editor, ...spec, ...(tab && { tab }) });
   const save = (title?: string) =>
@@ -67,7 +68,7 @@ export function Sharing(props: Props) {
   }
 
   async function publish({ name }: Values) {
-    await createEndpoint(name, { sql, params });
+    await createEndpoint(name, { sql, params, zone });
     me.value = { ...me.value, endpoints: true };
     navigate(linkTo("endpoints", { name }));
   }

@@ -4,12 +4,15 @@ import { GripVertical, MoveDiagonal2 } from "lucide";
 import { useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { type DashboardCard, type DashboardFilter, exemptions } from "../api/dashboard";
+import { convertsTimes } from "../api/statement";
 import { ChartControls } from "../charts/controls";
 import { type ChartSpec, hasNumbers, pickSpec } from "../charts/spec";
 import { range } from "../lib/lists";
-import { questionOf } from "../results/asked";
+import { platformZone } from "../lib/zone";
+import { questionOf, zoneOfCard } from "../results/asked";
 import { FilterTicks, QUERY_KINDS, unticked } from "../results/dashboard";
 import { useTables } from "../state/load";
+import { stateOf } from "../state/route";
 import { words } from "../text/dashboards";
 import { closeDialog, openDialog } from "../widgets/dialog";
 import { Form, Input, Select, TextArea, type Values } from "../widgets/form";
@@ -147,11 +150,13 @@ function CardForm({ card, index, places, filters, head, onApply }: FormProps) {
   function apply(values: Values) {
     const { title, text, sql } = values;
     const [width, height, place] = [values.width, values.height, values.place].map(Number);
+    const tz = card.sql || convertsTimes(sql ?? "") ? zoneOfCard(card) : platformZone.value || "UTC";
+    const withoutQuestion = tz === "UTC" ? undefined : stateOf("sql", { tz });
     const query = !isText && {
       sql,
       chart: pickSpec(chart),
       ignores: unticked(filters, values),
-      view: sql === card.sql ? card.view : undefined, // the question in Ask would be another
+      view: sql === card.sql ? card.view : withoutQuestion, // the question in Ask would be another
     };
     onApply({ ...card, kind, title, text, width, height, ...query }, place - 1);
     closeDialog();

@@ -18,7 +18,7 @@ import { isSign, signColumn, signAt } from "../lib/signs";
 import { type Cell, isNumeric } from "../lib/values";
 import { localTime } from "../lib/zone";
 import { valueLabel } from "../names/values";
-import { questionOf } from "../results/asked";
+import { questionOf, zoneOfCard } from "../results/asked";
 import { Download } from "../results/download";
 import { QueryProgress } from "../results/progress";
 import { type Order, useSorting, wholeResult } from "../results/sorting";
@@ -92,6 +92,7 @@ export function QueryCard(props: CardProps) {
   const statement = chosen && {
     sql: card.sql!,
     params: card.params,
+    zone: zoneOfCard(card),
     filters: filtersFor(card, chosen),
     completeOnly: isCompleteOnly(),
   };

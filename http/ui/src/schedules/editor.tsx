@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { v1 } from "../api/http";
 import { createNew, type Version } from "../api/version";
+import { platformZone } from "../lib/zone";
 import { convertsTwice } from "../results/alert";
 import { questionOf } from "../results/asked";
 import { useTables } from "../state/load";
@@ -48,7 +49,7 @@ export function openEditor(saved: () => void, old?: Schedule, draft?: Spec) {
 function Fields({ old, draft }: { old?: Schedule; draft?: Spec }) {
   const [trigger, setTrigger] = useState(triggerOf(old ?? draft));
   const tables = useTables().data?.map((table) => table.name);
-  const zone = old ? old.time_zone : Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const zone = old ? old.time_zone : platformZone.value || Intl.DateTimeFormat().resolvedOptions().timeZone;
   const sqlField = trigger !== "remind" && (
     <>
       <TextArea name="sql" label={t.shell.sql} value={(old ?? draft)?.sql} />

@@ -3,7 +3,7 @@ import { decodeRows } from "../api/arrow";
 import { problemOf, sleep, v1 } from "../api/http";
 import { me } from "../api/me";
 import { postStatement, startQuery, stopIfRunning } from "../api/sql";
-import { indexAtByte, isQuery, parameterNames } from "../api/statement";
+import { convertsTimes, indexAtByte, isQuery, parameterNames } from "../api/statement";
 import type { Statement } from "../api/types";
 import { quoteTable, type Relation } from "../ask/question";
 import { useRelations } from "../ask/relations";
@@ -94,7 +94,7 @@ function targetOf(text: string, selection: Span) {
 function statementOf(sql: string, values: Values) {
   const given = parameterNames(sql).filter((name) => Object.hasOwn(values, name));
   const params = Object.fromEntries(given.map((name) => [name, values[name]]));
-  return { sql: inDialect(sql), params, session: recall("session", "") };
+  return { sql: inDialect(sql), params, session: recall("session", ""), zone: convertsTimes(sql) ? "UTC" : "" };
 }
 
 function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void }) {

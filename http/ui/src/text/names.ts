@@ -22,7 +22,6 @@ export const warningText = {
     incomplete: "Some files were missing or held, so the answer was incomplete.",
     "no-contact": "A hospital has no mail address among its contacts.",
     "destination-denied": "Mail to some addresses is not allowed.",
-    "summary-behind": "This comes from a summary that lacks the latest changes.",
     "complete-only-ignored": "Hospitals with missing files could not be left out of this.",
   } as Record<string, string | undefined>,
   gaps: (lacking: number, all: number) => `Files are missing from ${number(lacking)} of ${count(all, "hospital")}`,

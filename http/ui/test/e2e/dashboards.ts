@@ -182,7 +182,7 @@ story("one click makes a dashboard that filters, drills and refreshes", "curator
   // A delivery to another table starts no query. One to this table leaves the picture there until the next is ready.
   const started: string[] = [];
   const { promise: released, resolve: release } = gate();
-  await p.page.route("**/v1/queries", async (route) => {
+  await p.page.route("**/v1/queries?*", async (route) => {
     started.push(route.request().postData() ?? "");
     await released;
     await route.continue();

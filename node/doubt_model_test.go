@@ -11,8 +11,6 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/node/study"
-	"github.com/assaydb/assay/planner"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -23,24 +21,28 @@ type reportedResult struct {
 	sign                        string
 	number                      float64
 	isWord, hasDigit            bool
+	isLater                     bool // it was taken after midnight in the platform's zone, and before that in UTC
 }
 
-var doubtedTests = []string{"K", "NA", "CREA", "GLU", "CRP", "EGFR", "HB", "A1C"}
+var doubtedTests = []string{"K", "NA", "CREA", "GLU", "CRP", "EGFR", "HB", "A1C", "CA"}
 
 // drawReported gives GLU two units, CRP and EGFR limits, HB words, and CREA words with digits. The patient OUT, who has
-// opted out, has all of those in K. A1C has two units as well, but only one for each patient.
+// opted out, has all of those in K. A1C has two units as well, but only one for each patient. CA
+// changes its unit at midnight.
 func drawReported(r *rand.Rand) (all []reportedResult) {
 	units := map[string]string{"K": "mmol/L", "NA": "mmol/L", "CREA": "mg/dL", "GLU": "mg/dL", "CRP": "mg/L", "HB": "g/L"}
 	for _, source := range []string{"H1", "H2"} {
 		for _, test := range doubtedTests {
 			for i := range 5 {
 				x := reportedResult{source: source, patient: fmt.Sprint("P", i%3), test: test, unit: units[test]}
-				x.number = float64(10+r.IntN(80)) / 10
+				x.number, x.isLater = float64(10+r.IntN(80))/10, i%2 == 1
 				switch odd := source == "H2" && i < 2; {
 				case test == "GLU" && source == "H2":
 					x.unit = "mmol/L"
 				case test == "A1C":
 					x.unit = []string{"%", "mmol/mol", "%"}[i%3]
+				case test == "CA":
+					x.unit = map[bool]string{false: "mg/dL", true: "mmol/L"}[x.isLater]
 				case test == "CRP" && odd:
 					x.sign, x.number = "<", []float64{0.5, 3}[r.IntN(2)]
 				case test == "EGFR" && odd:
@@ -146,9 +148,12 @@ func dependsOnLimits(aggregate string, rows []reportedResult, keys []string) boo
 // question is a statement, with the model's verdict on it.
 type question struct {
 	sql string
-	// doubtful gets the IDs in the answer of a query without aggregates.
+	// doubtful says whether a figure is wrong. It gets the IDs in the answer of a query without aggregates.
 	doubtful func(ids []int) bool
-	accepts  string // the warnings that the model does not judge
+	bare     func(ids []int) bool // whether cells lack their unit, sign or word; it may be nil
+	accepts  string               // the doubts that the model does not judge
+
+	picksAnyRows bool // so the verdict holds only for the plan that gave the IDs
 }
 
 // questioner draws questions about the rows that somebody sees.
@@ -178,6 +183,14 @@ func (q questioner) drawCondition() (c condition) {
 	if source := q.oneOf("H1", "H2"); q.hasSources && q.IntN(4) == 0 {
 		c.sql += " AND _source = '" + source + "'"
 		c.scope = keepReported(c.scope, func(x reportedResult) bool { return x.source == source })
+	}
+
+	if isLater := q.IntN(2) == 0; q.IntN(3) == 0 {
+		c.sql += " AND " + map[bool]string{
+			false: q.oneOf("taken < '2025-01-16'", "DATE(taken) = '2025-01-15'"),
+			true:  q.oneOf("taken >= '2025-01-16 00:00:00'", "DAY(taken) = 16"),
+		}[isLater]
+		c.scope = keepReported(c.scope, func(x reportedResult) bool { return x.isLater == isLater })
 	}
 
 	switch bound := []float64{0.25, 2.05, 5.05, 9.5}[q.IntN(4)]; q.IntN(6) {
@@ -212,15 +225,20 @@ func (q questioner) drawListing() question {
 		sql += fmt.Sprint(" LIMIT ", limit)
 	}
 
-	return question{sql: sql, doubtful: func(ids []int) bool {
-		returned := keepReported(c.scope, func(x reportedResult) bool { return slices.Contains(ids, x.id) })
-		compared := c.scope
+	among := func(ids []int) []reportedResult {
+		return keepReported(c.scope, func(x reportedResult) bool { return slices.Contains(ids, x.id) })
+	}
+	doubtful := func(ids []int) bool {
 		if order == "" && limit > 0 && len(ids) == limit { // any rows will do
-			compared = returned
+			return c.isDoubtful(among(ids), nil)
 		}
-		isBare := !slices.Contains(shown, "value__text") && (hasLimit(returned) || hasWord(returned))
-		return c.isDoubtful(compared, nil) || shown[0] == "value" && (isBare || mixesUnits(returned, shown))
-	}}
+		return c.isDoubtful(c.scope, nil)
+	}
+	bare := func(ids []int) bool {
+		isBare := !slices.Contains(shown, "value__text") && (hasLimit(among(ids)) || hasWord(among(ids)))
+		return shown[0] == "value" && (isBare || mixesUnits(among(ids), shown))
+	}
+	return question{sql: sql, doubtful: doubtful, bare: bare, picksAnyRows: order == "" && limit > 0}
 }
 
 func (q questioner) drawSummary() question {
@@ -287,12 +305,13 @@ func (q questioner) drawRecursion() question {
 	return question{sql: sql, doubtful: func([]int) bool { return doubtful }}
 }
 
-// withReported loads the rows into a protected table, which the study g and its extract have whole. Everybody is strict.
+// withReported loads the rows into a protected table, which the study g and its extract have whole.
 func (s site) withReported(rows []reportedResult) site {
 	s.sql("CREATE TABLE labs (id INT, patient TEXT, test TEXT, value DECIMAL(9,1), value__comparator TEXT, " +
-		"value__text TEXT, unit TEXT)")
+		"value__text TEXT, unit TEXT, taken TIMESTAMP)")
+	s.setZone("Europe/Vienna")
 	for _, source := range []string{"H1", "H2"} {
-		csv := "id,patient,test,value,unit\n"
+		csv := "id,patient,test,value,unit,taken\n"
 		for _, x := range keepReported(rows, func(x reportedResult) bool { return x.source == source }) {
 			value := fmt.Sprintf("%s%.1f", x.sign, x.number)
 			if x.hasDigit {
@@ -304,19 +323,19 @@ func (s site) withReported(rows []reportedResult) site {
 			if x.test == "NA" && source == "H2" {
 				unit = "mmol/l"
 			}
-			csv += fmt.Sprintf("%d,%s,%s,%s,%s\n", x.id, x.patient, x.test, value, unit)
+			taken := map[bool]string{false: "2025-01-15T22:30:00Z", true: "2025-01-15T23:30:00Z"}[x.isLater]
+			csv += fmt.Sprintf("%d,%s,%s,%s,%s,%s\n", x.id, x.patient, x.test, value, unit, taken)
 		}
 		s.deliver("labs", source, "2025-01", csv)
 	}
 	s.standardize(usualColumns).withUsers()
 	s.sql("ALTER TABLE labs SET SUBJECT (patient)", "ALTER TABLE labs SET PROTECTED", "CREATE USER dana",
-		"GRANT SELECT ON labs TO ana", "GRANT SELECT (id) ON labs TO ana",
-		"INSERT INTO opt_outs VALUES (NULL, 'OUT')",
-		"ALTER ROLE steward WITH STRICT_WARNINGS ON", "ALTER ROLE analyst WITH STRICT_WARNINGS ON")
+		"GRANT SELECT ON labs TO ana", "GRANT SELECT (id, taken) ON labs TO ana",
+		"INSERT INTO opt_outs VALUES (NULL, 'OUT')")
 	s.putDocument("labs", "dictionary", `{"open":true}`)
 	s.as("dana").apply(study.Spec{
-		Purpose: "all", End: "2999-01-01", Members: []string{"dana"}, StrictWarnings: true,
-		Tables: []study.Table{{Name: "labs", Columns: []string{"id", "value"}}},
+		Purpose: "all", End: "2999-01-01", Members: []string{"dana"},
+		Tables: []study.Table{{Name: "labs", Columns: []string{"id", "value", "taken"}}},
 	})
 	s.must(s.as("sam").approve())
 	_, err := s.studies().Keep(s.as("dana").ctx, "g", "paper")
@@ -324,15 +343,17 @@ func (s site) withReported(rows []reportedResult) site {
 	return s
 }
 
-// TestStrictWarningsAgainstAModel requires that no doubtful answer passes, and that hardly a sound one is refused.
+// TestRefusalsAgainstAModel requires that, with default settings and by every way in, no wrong figure passes, and at
+// most one sound question in a hundred is refused.
 // With `make test SEED=2`, it draws other rows and questions.
-func TestStrictWarningsAgainstAModel(t *testing.T) {
+func TestRefusalsAgainstAModel(t *testing.T) {
 	var first uint64
 	if given, err := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64); err == nil {
 		first = 2 * (given - 1) // the default is 1, and a run takes up to two seeds
 	}
 
 	var sound, refused, doubtful int
+	asks := map[string]int{}
 	for i := range uint64(testtier.Size(t, 1, 2)) {
 		seed := first + i
 		r := seededForDoubts(seed)
@@ -349,16 +370,19 @@ func TestStrictWarningsAgainstAModel(t *testing.T) {
 			site
 			from string
 			rows []reportedResult
+			ways []wayIn
 		}{
-			{sam, "labs", all},
-			{ana, "labs", shown},
-			{ana, "labs_standard", shown},
-			{dana, "labs", shown},
-			{dana, "study_g.extract_paper_labs", shown},
-			{dana, "study_g.mine", shown},
-			{dana, "study_g.seen", shown},
-			{sam, "copied", nil},
-			{sam, "kept", nil},
+			{sam, "labs", all, nil},
+			{ana, "labs", shown, nil},
+			{ana, "labs_standard", shown, nil},
+			{dana, "labs", shown, nil},
+			{dana, "study_g.extract_paper_labs", shown, nil},
+			{dana, "study_g.mine", shown, nil},
+			{dana, "study_g.seen", shown, nil},
+			{sam, "copied", nil, nil},
+			{sam, "kept", nil, nil},
+			{dana, "labs", shown, storingWaysIn},
+			{ana, "labs", shown, savedWaysIn(s)},
 		} {
 			if reader.rows == nil { // whether a steward's copy has the patient who has opted out is not at issue here
 				ids := idsIn(reader.sql("SELECT id FROM " + reader.from).rows)
@@ -371,25 +395,44 @@ func TestStrictWarningsAgainstAModel(t *testing.T) {
 			}
 			for range testtier.Size(t, 40, 400) {
 				asked := drawers[r.IntN(len(drawers))]()
-				_, err := reader.try(planner.Request{SQL: asked.sql, HidesWarnings: true, Accept: asked.accepts})
-				if err != nil && errs.As(err).Code != "doubtful-answer" {
-					t.Fatalf("%s: %v", asked.sql, err)
+				sql, way := asked.sql, wayIn{"directly", askDirectly}
+				if asked.accepts != "" {
+					sql = "/* assay_accept=" + asked.accepts + " */ " + sql
+				}
+				if len(reader.ways) > 0 && !asked.picksAnyRows {
+					way = reader.ways[r.IntN(len(reader.ways))]
 				}
 
-				if asked.doubtful(idsIn(reader.sql(asked.sql).rows)) {
+				code := way.ask(reader.site, sql)
+				if code == "duplicate-column" || code == "bad-name" { // a stored query needs names
+					continue
+				}
+				if asks[way.name]++; code != "" && code != "doubtful-answer" {
+					t.Fatalf("%s, %s: %s", way.name, sql, code)
+				}
+
+				accepted := reader.accepting().sql(asked.sql)
+				ids := idsIn(accepted.rows)
+				if asked.bare != nil && asked.bare(ids) && accepted.warnings == "" {
+					t.Errorf("seed %d: bare cells have no warning: %s", seed, asked.sql)
+				}
+				if asked.doubtful(ids) {
 					doubtful++
-					if err == nil {
-						t.Errorf("seed %d: a doubtful answer passes: %s", seed, asked.sql)
+					if code == "" {
+						t.Errorf("seed %d: a wrong figure passes %s: %s", seed, way.name, asked.sql)
 					}
-				} else if sound++; err != nil {
+				} else if sound++; code != "" {
 					refused++
-					t.Logf("seed %d: %s: %v", seed, asked.sql, err)
+					t.Logf("seed %d: refused %s: %s: %s", seed, way.name, asked.sql, accepted.warnings)
 				}
 			}
 		}
 	}
+	if len(asks) != 6 {
+		t.Errorf("not every way in was taken: %v", asks)
+	}
 	t.Logf("%d doubtful answers; %d of %d sound ones are refused", doubtful, refused, sound)
-	if refused*50 > sound || doubtful*5 < sound || sound*5 < doubtful {
+	if refused*100 > sound || doubtful*5 < sound || sound*5 < doubtful {
 		t.Error("too many are refused, or the questions are too alike")
 	}
 }

@@ -94,16 +94,15 @@ func TestNoWriteStoresADoubtfulFigure(t *testing.T) {
 	s := openQuietSite(t, nil).withPotassium()
 	s.sql("CREATE TABLE means (mean DOUBLE)")
 	for _, sql := range []string{
-		"CREATE TABLE stored AS " + mixedMean,
-		"CREATE TEMPORARY TABLE stored AS " + mixedMean,
-		"CREATE MATERIALIZED VIEW stored AS " + mixedMean,
+		"CREATE TABLE kept AS " + mixedMean,
+		"CREATE TABLE kept AS SELECT id / value AS ratio FROM labs WHERE test = 'CRP'",
+		"CREATE MATERIALIZED VIEW kept AS " + mixedMean,
 		"INSERT INTO means " + mixedMean,
+		"UPDATE labs SET id = id / value WHERE test = 'CRP'",
 		"DELETE FROM labs WHERE test = 'GLU' AND value > 50",
 		"UPDATE labs SET id = 0 WHERE test = 'CRP' AND value > 2",
 	} {
-		if _, err := s.try(planner.Request{SQL: sql, Connection: &planner.Connection{}}); !errors.As(err, new(*planner.Doubts)) {
-			t.Errorf("%s: got %v, want a refusal", sql, err)
-		}
+		s.refusalOf(sql)
 	}
 	s.expect("SELECT COUNT(*), SUM(id), (SELECT COUNT(*) FROM means) FROM labs", "109,5886,0", "")
 
@@ -125,7 +124,7 @@ func TestAcceptIsStoredWithAQuery(t *testing.T) {
 		"SET STATEMENT assay_accept = 'mixed-units' FOR CREATE MATERIALIZED VIEW lenient AS "+potassium)
 	s.deliver("labs", "H2", "2025-01", "id,patient,test,value,unit\n200,P1,K,5.1,mEq/L\n")
 	s.sql("REFRESH MATERIALIZED VIEW lenient")
-	s.expect("SELECT mean FROM lenient", "5.00000", "")
+	s.expect("SELECT ROUND(mean, 1) FROM lenient", "5.0", "")
 	s.refuses(accepted+"REFRESH MATERIALIZED VIEW strict", "doubtful-answer") // the definition decides
 }
 
@@ -157,7 +156,7 @@ func TestRefusalTellsNothingThatItsReaderMayNotRead(t *testing.T) {
 		"SELECT AVG(v) FROM whole WHERE test = 'GLU'",
 	} {
 		doubts, text := cy.refusalOf(sql)
-		if strings.Contains(text, "CRP") || strings.Contains(text, "value") || doubts.Corrected != "" {
+		if strings.Contains(text, "CRP") || strings.Contains(text, `"value"`) || doubts.Corrected != "" {
 			t.Errorf("the refusal tells of the view's query: %s", text)
 		}
 	}

@@ -98,6 +98,11 @@ var unitShapes = map[string][]string{
 	},
 }
 
+// cellShapes are the unitShapes in which no two units meet. They only warn that the rows lack their units.
+var cellShapes = slices.Concat(unitShapes[""][:10], unitShapes["test"][:3], []string{
+	"SELECT id, ANY_VALUE(value) FROM $ x GROUP BY 1", "SELECT AVG(value) OVER (PARTITION BY unit) FROM $ x",
+})
+
 var keysOfShapes = []string{"", "test", "patient test", "unit"}
 
 const notAboutUnits = "limits-as-values,words-as-null"
@@ -116,9 +121,11 @@ func (q questioner) drawShape() question {
 		tests = append(tests, q.oneOf(doubtedTests...))
 	}
 	rows := keepReported(q.rows, func(x reportedResult) bool { return slices.Contains(tests, x.test) })
+	shape, mixes := q.oneOf(unitShapes[keys]...), mixesUnitsWithin(rows, strings.Fields(keys)...)
 	return question{
-		sql:      onResults(q.oneOf(unitShapes[keys]...), q.from, tests...) + q.oneOf("", " LIMIT 10000"),
-		doubtful: func([]int) bool { return mixesUnitsWithin(rows, strings.Fields(keys)...) },
+		sql:      onResults(shape, q.from, tests...) + q.oneOf("", " LIMIT 10000"),
+		doubtful: func([]int) bool { return mixes && !slices.Contains(cellShapes, shape) },
+		bare:     func([]int) bool { return mixes },
 		accepts:  notAboutUnits,
 	}
 }
@@ -126,6 +133,7 @@ func (q questioner) drawShape() question {
 // In K, only the patient who has opted out has another unit. A reader must not learn that from any shape.
 func TestNoShapeTellsOfHiddenUnits(t *testing.T) {
 	s := openQuietSite(t, nil).withReported(drawReported(seededForDoubts(0)))
+	s.sql("ALTER ROLE steward WITH STRICT_WARNINGS ON", "ALTER ROLE analyst WITH STRICT_WARNINGS ON")
 	for _, keys := range keysOfShapes {
 		for _, shape := range unitShapes[keys] {
 			req := planner.Request{SQL: onResults(shape, "labs", "K"), HidesWarnings: true, Accept: notAboutUnits}

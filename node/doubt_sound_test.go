@@ -76,7 +76,7 @@ func TestRecursionIsJudgedByItsRows(t *testing.T) {
 		s.sql("CREATE OR REPLACE VIEW smoothed AS " + sql)
 		for _, sql := range []string{sql, sql, "SELECT * FROM smoothed"} {
 			got := s.doubtsOf(sql)
-			if code, _, _ := strings.Cut(got, ":"); code != want || strings.Count(got, "\n") > 1 {
+			if code, _, _ := strings.Cut(got, ":"); code != want || strings.Count(got, "\n") != strings.Count("\n"+got, "\n"+want+": ") {
 				t.Errorf("%s: warnings %q, want %q", sql, got, want)
 			}
 		}

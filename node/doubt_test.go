@@ -71,7 +71,7 @@ func TestOnlyAffectedAnswersWarn(t *testing.T) {
 		"SELECT COUNT(*) FROM labs_standard WHERE code_std = 'glucose' AND _source = 'H1'": false,
 		"SELECT COUNT(*) FROM labs_standard":                                               false,
 	})
-	s.expect("SELECT AS_REPORTED(value_std) FROM labs_standard WHERE code_std = 'glucose' AND _period = '2025-02'",
+	s.accepting().expect("SELECT AS_REPORTED(value_std) FROM labs_standard WHERE code_std = 'glucose' AND _period = '2025-02'",
 		"5 | >15", "")
 
 	s.withUsers().as("h1").warnsOf("limits-as-values", map[string]bool{glucose: false})

@@ -63,7 +63,7 @@ func (s site) readsIndex(sql string) bool {
 func (s site) costOf(sql string) (files, records int64) {
 	s.Helper()
 	before := s.node.Catalog().Snapshot().Decoded()
-	res, err := s.node.Engine().Query(s.ctx, &planner.Request{SQL: sql, Cache: "bypass"})
+	res, err := s.node.Engine().Query(s.ctx, &planner.Request{SQL: sql, Cache: "bypass", Accept: planner.AcceptAll})
 	s.must(err)
 	defer res.Close()
 	for b, err := res.Next(s.ctx); b != nil || err != nil; b, err = res.Next(s.ctx) {
@@ -216,7 +216,7 @@ func TestIndexCausesNoRefusal(t *testing.T) {
 
 func TestIndexFileIsClosedOnceSomebodyHasDeletedIt(t *testing.T) {
 	l := newIndexedLabs(openQuietSite(t, nil))
-	l.sql(meanOfOneTest)
+	l.accepting().sql(meanOfOneTest)
 	dir := l.node.Store().IndexDir()
 	l.must(os.RemoveAll(dir))
 	l.index()

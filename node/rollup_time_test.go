@@ -153,7 +153,7 @@ func TestRollupsObeyRulesAboutTheTime(t *testing.T) {
 				"SELECT test, SUM(value) FROM labs WHERE " + where + " GROUP BY 1",
 			} {
 				req := planner.Request{SQL: sql, Zone: timeZones[i%len(timeZones)]}
-				_, err := reader.try(req)
+				_, err := reader.accepting().try(req)
 				l.must(err)
 				reader.expectAsFromRows(rule, req)
 			}

@@ -220,12 +220,12 @@ func TestRefusalReachesTheTablesOfAStudy(t *testing.T) {
 		s.must(err)
 		const kept = "SELECT COUNT(*), MAX(value), ROUND(MAX(value_std)) FROM study_g.extract_x_labs"
 		s.sql("UPDATE labs SET value = 1", "DELETE FROM labs_mapping")
-		mo.expect(kept, "5,180.0,37", "")
+		mo.accepting().expect(kept, "5,180.0,37", "")
 		mo.warnsOf("extract-changed", map[string]bool{kept: false})
 		mo.refuses("DELETE FROM study_g.extract_x_labs", "access-denied")
 
 		s.must(s.as("h1").answer("declines"))
-		mo.expect(kept, "2,180.0,9", "extract-changed")
+		mo.accepting().expect(kept, "2,180.0,9", "extract-changed")
 		if strings.Contains(subject, "SOURCE") {
 			mo.expect("SELECT * FROM study_g.tests", "GLU | K", "")
 		} else {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
@@ -79,6 +80,15 @@ func (b *Binder) BindAssigned(q sqlparse.Query, d *Destination, check func(logic
 	defer b.Env.Budget().Begin().End(&err)
 	st := b.begin()
 	st.totals.stores, st.totals.keepsUnits = true, true
+	if raise := st.onDoubt; raise != nil {
+		st.onDoubt = func(doubted doubt.Doubt) {
+			// In SET crp = crp * factor, the sign stays beside its value.
+			if doubted.Figure != nil && doubted.Code == doubt.Limits && d.assigns(doubted.Figure.Value) {
+				doubted.Figure = nil
+			}
+			raise(doubted)
+		}
+	}
 	rows, err := st.bindQuery(q)
 	if err != nil {
 		return err

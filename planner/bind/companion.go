@@ -134,8 +134,11 @@ func (st *statement) checkUses(n logical.Node, output reported.Use) (_ logical.N
 
 	if warns := st.companions.mayHold != nil; warns && len(st.totals.units) > 0 {
 		plain := reported.Strip(n)
-		leaves := output != reported.Deferred && !st.totals.keepsUnits
-		st.raise(units.Check(plain, leaves, st.totals.units, st.companions))
+		ofUnits := output
+		if st.totals.keepsUnits {
+			ofUnits = reported.Deferred
+		}
+		st.raise(units.Check(plain, ofUnits, st.totals.units, st.companions))
 		if st.onDoubt != nil { // nearly every query could leave some out
 			st.raise(units.Unmapped(plain, st.env.Budget()))
 		}

@@ -88,6 +88,10 @@ func (d *Destination) split(column int, value expr.Expr) (parts []expr.Expr, col
 	return parts, columns, err
 }
 
+func (d *Destination) assigns(column string) bool {
+	return slices.Contains(d.Columns, d.Table.Column(column))
+}
+
 // withCompanions appends the companions of the values to rows, and returns the table's ordinal for each column.
 func (st *statement) withCompanions(rows logical.Node, d *Destination) (_ logical.Node, columns []int, err error) {
 	if st.totals.markers || st.totals.companions {

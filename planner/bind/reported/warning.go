@@ -22,8 +22,8 @@ func (f finding) warning() doubt.Doubt {
 
 // figure counts the limits, or the words with digits, of each test.
 func (j judge) figure() *doubt.Figure {
-	base, _ := j.scan.Table.Base(j.scan.Table.Columns[j.column])
 	tally := func() logical.Node {
+		base, _ := j.scan.Table.Base(j.scan.Table.Columns[j.column])
 		return doubt.Tally(doubt.Follow(j.root, j.tables.Budget(), func(n logical.Node) *doubt.Rows {
 			if !doubt.Shows(n, j.scan) {
 				return nil
@@ -47,11 +47,11 @@ func (f finding) advice() string {
 	}
 
 	switch {
-	case f.use >= Returned && f.isFigure():
+	case f.use == Returned && f.isFigure():
 		return fmt.Sprintf("%s; say how they count with LIMITS_AS(%s, 'limit'), 'half' or 'zero'", effect, value)
 	case f.use == Stored:
 		return fmt.Sprintf("may be wrong or missing in the stored value; assign %s to a companion of the target "+
-			"column, or store AS_REPORTED(%s) as text", companion, value)
+			"column, store AS_REPORTED(%s) as text, or compute with LIMITS_AS(%[2]s, 'half')", companion, value)
 	case f.use == Returned:
 		return fmt.Sprintf("are not shown as such; select AS_REPORTED(%s), or %s as well", value, companion)
 	case f.use == grouped:

@@ -196,7 +196,7 @@ func must[T any](out T, err error) T {
 
 // Describe returns the results among the columns of a plan, for a table that stores its rows.
 func Describe(n logical.Node, snap measure.Snapshot) (all []measure.Result) {
-	c := &checker{tables: map[*schema.Table]Meaning{}}
+	c := newChecker(map[*schema.Table]Meaning{})
 	logical.BottomUp(n, func(n logical.Node) logical.Node {
 		if t := tableAt(n); t != nil {
 			c.tables[t] = MeaningOf(snap, t)

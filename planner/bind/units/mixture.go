@@ -21,7 +21,10 @@ const (
 	combined   verb = "combined" // or compared, with a value of another row
 	grouped    verb = "grouped"
 	returned   verb = "returned"
+	listed     verb = "listed" // returned, but it is a figure of a group or enters a recursion
 )
+
+func (v verb) leaves() bool { return v == returned || v == listed }
 
 // mixture is a use of a value in which units may meet.
 type mixture struct {
@@ -131,16 +134,16 @@ func (c *checker) doubt(m mixture, known []origin) {
 	}
 }
 
-// Check returns a doubt for each value that is aggregated, compared or grouped across units. If the rows of the plan
-// leave, it also doubts a value that takes nothing along to tell its units apart.
+// Check returns a doubt for each value that is aggregated, compared or grouped across units. Unless the output is
+// Deferred, it also doubts a value that leaves with nothing to tell its units apart.
 func Check(
-	n logical.Node, leaves bool, tables map[*schema.Table]Meaning, companions reported.Tables,
+	n logical.Node, output reported.Use, tables map[*schema.Table]Meaning, companions reported.Tables,
 ) (doubts []doubt.Doubt) {
-	c := &checker{tables: tables, companions: companions, budget: companions.Budget(), inputs: map[logical.Node]*rows{}}
-	c.borrowed, c.concealing = map[logical.Node]bool{}, map[string]bool{}
+	c := newChecker(tables)
+	c.companions, c.budget = companions, companions.Budget()
 	out := c.visit(n)
 	c.checkComparisons(out)
-	if leaves {
+	if c.iterates = output == reported.Iterated; output != reported.Deferred {
 		c.checkColumns(nil, out)
 	}
 	for _, origins := range out.columns {
@@ -163,7 +166,7 @@ func Check(
 	c.mixtures = slices.DeleteFunc(c.mixtures, func(m mixture) bool {
 		return m.tally != nil && m.tally.shown || m.verb == returned && messageOf(m) == borrowedMessage
 	})
-	for _, how := range []verb{aggregated, compared, combined, grouped, returned} {
+	for _, how := range []verb{aggregated, compared, combined, grouped, listed, returned} {
 		isRaised := map[string]bool{}
 		for _, m := range c.mixtures {
 			if m.verb != how || isRaised[messageOf(m)] {
@@ -224,7 +227,11 @@ func (c *checker) checkColumns(n logical.Node, in rows) {
 		at := &site{node: n, in: in.columns, value: columns[i], labels: labels}
 		for _, o := range origins {
 			if o.role == value && o.from != uniform {
-				c.doubt(mixture{origin: o, verb: returned, at: at}, known)
+				how := returned
+				if o.from == checked || c.iterates {
+					how = listed
+				}
+				c.doubt(mixture{origin: o, verb: how, at: at}, known)
 			}
 		}
 	}
@@ -248,13 +255,13 @@ func (m mixture) message() string {
 	}
 	switch {
 	case m.role == standardValue || m.of.kind == standard:
-		if m.verb == returned {
+		if m.verb.leaves() {
 			return "value_std has several units here, and nothing in the answer says which; " +
 				"select unit_std or code_std as well, or choose one code in WHERE"
 		}
 		return "value_std is " + string(m.verb) + " across tests, whose standard units differ; " +
 			"add code_std to " + keys + ", or choose one in WHERE"
-	case m.of.kind == best && m.verb == returned:
+	case m.of.kind == best && m.verb.leaves():
 		return "value_best has several units here, and nothing in the answer says which; " +
 			"select unit_best as well, or map the other units"
 	case m.of.kind == best:
@@ -271,7 +278,7 @@ func (m mixture) message() string {
 	if m.of.Copied {
 		choice = "or choose one " + noun + " in WHERE"
 	}
-	if m.verb == returned {
+	if m.verb.leaves() {
 		return fmt.Sprintf("column %q has several %ss here, and nothing in the answer says which; "+
 			"select %q as well, %s", number, noun, label, choice)
 	}

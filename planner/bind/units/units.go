@@ -18,10 +18,18 @@ type checker struct {
 	budget     *steps.Budget
 	mixtures   []mixture
 	inputs     map[logical.Node]*rows // see rowsAt
+	iterates   bool                   // the output is the rows of a recursion
 
 	viewDepth  int                   // how many views with their owners' rights enclose the visited node
 	borrowed   map[logical.Node]bool // the nodes within such views
 	concealing map[string]bool       // the names of those that return a value without its labels
+}
+
+func newChecker(tables map[*schema.Table]Meaning) *checker {
+	return &checker{
+		tables: tables, inputs: map[logical.Node]*rows{},
+		borrowed: map[logical.Node]bool{}, concealing: map[string]bool{},
+	}
 }
 
 // visitBorrowed checks the figures that a view with its owner's rights computes. A value that leaves it is followed

@@ -222,6 +222,17 @@ func TestSummaryThatFailsTellsOnlyItsOwnerWhy(t *testing.T) {
 	s.as("h1").expect("SELECT _period FROM slots", "2025-01 | 2025-02", "") // H2's delivery is none of its business
 }
 
+func TestEarlierVersionOfASummaryNeverRunsALaterQuery(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs()
+	s.sql("CREATE MATERIALIZED VIEW one AS SELECT MAX(test) AS x FROM labs")
+	current := s.node.Catalog().Snapshot().Index()
+	behind := s.deliver("labs", "H1", "2025-03", labColumns+"P9,NA+,140\n").CatalogIndex
+	s.sql("CREATE OR REPLACE MATERIALIZED VIEW one AS SELECT MAX(patient) AS x FROM labs")
+
+	s.expect(fmt.Sprint("SELECT x FROM one FOR VERSION AS OF ", current), "K", "")
+	s.refuses(fmt.Sprint("SELECT x FROM one FOR VERSION AS OF ", behind), "view-not-current")
+}
+
 func TestSummaryFollowsItsFunctions(t *testing.T) {
 	s := openQuietSite(t, nil).withLabs()
 	s.sql("CREATE FUNCTION scaled(n) RETURN n",

@@ -65,15 +65,35 @@ func (s *execution) statusOf(scan *logical.Scan) *viewStatus {
 
 	key := viewAt{scan.Table.ID, snap.Index()}
 	if s.views[key] == nil {
-		status := &viewStatus{snap: snap}
-		state, err := summary.Load(snap, scan.Table) // the history of a dropped view has none
-		if policy := s.guard.Rights().Policy(); err == nil && state.Automatic {
-			status.state, status.lag = state, summary.LagOf(snap, policy, scan.Table, state)
-			status.lag.All = status.lag.All || summary.UpstreamBehind(snap, policy, state)
-		}
-		s.views[key] = status
+		s.views[key] = s.findStatus(scan.Table, snap)
 	}
 	return s.views[key]
+}
+
+func (s *execution) findStatus(t *schema.Table, snap *catalog.Snapshot) *viewStatus {
+	status := &viewStatus{snap: snap}
+	state, err := summary.Load(snap, t) // the history of a dropped view has none
+	if err != nil || !state.Automatic {
+		return status
+	}
+	status.state = state
+
+	// The catalog keeps only the latest query. It must never run under an earlier definition or in an earlier owner's
+	// name, so such a version is read as it was stored, and only if its tables had not changed since.
+	if latest := s.guard.Latest(t); latest.Version != t.Version || latest.Owner != t.Owner {
+		hasChanged := func(in summary.Input) bool {
+			return !in.List && len(snap.SlotsChanged(in.ID, snap.LastRefresh(t.ID).Read)) > 0
+		}
+		if status.lag.All = slices.ContainsFunc(state.Inputs, hasChanged); status.lag.All {
+			status.err = s.explainNotCurrent(t, errs.New(errs.Unavailable, codeViewNotCurrent, "it has been redefined"))
+		}
+		return status
+	}
+
+	policy := s.guard.Rights().Policy()
+	status.lag = summary.LagOf(snap, policy, t, state)
+	status.lag.All = status.lag.All || summary.UpstreamBehind(snap, policy, state)
+	return status
 }
 
 // lagOf returns what is behind among the parts that the statement may see. A hospital must not learn when the others
@@ -138,10 +158,9 @@ func (s *execution) computeCurrent(
 
 	run, end := s.newRefresher()
 	defer end()
-	isPast := scan.Version != 0 || s.guard.ReadsPast()
-	err = run.asOwnerOf(s.guard.Latest(t), state.Definition, state.Query, func() (err error) {
+	err = run.asOwnerOf(t, state.Definition, state.Query, func() (err error) {
 		defer run.env.Steps.Begin().End(&err)
-		if isPast {
+		if scan.Version != 0 || s.guard.ReadsPast() {
 			run.guard = run.guard.InPast()
 		}
 		if status.snap.Index() != run.snap.Index() {
@@ -260,7 +279,7 @@ func (s *execution) explainNotCurrent(t *schema.Table, reason error) error {
 	}
 
 	why := ""
-	if s.req.Caller == nil && actsForOwner(rights, s.guard.Latest(t)) {
+	if s.req.Caller == nil && actsForOwner(rights, t) {
 		why = ": " + reason.Error()
 	}
 	return errs.New(kind, codeViewNotCurrent, "%s is behind its tables, and its current rows cannot be computed%s",

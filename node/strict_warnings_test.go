@@ -97,11 +97,6 @@ func TestAllColumnsOfATable(t *testing.T) {
 
 func TestQuotientsThatMayMislead(t *testing.T) {
 	s := openQuietSite(t, nil)
-	s.warnsOf("shown-as-zero", map[string]bool{
-		"SELECT AVG(i = 1) FROM generate_series(1, 30000) s(i)":                             true,
-		"SELECT AVG(CASE WHEN i = 1 THEN 1 ELSE 0 END) FROM generate_series(1, 30000) s(i)": true,
-		"SELECT AVG(i = 0) FROM generate_series(1, 30000) s(i)":                             false,
-	})
 	s.warnsOf("other-dialect", map[string]bool{
 		"SELECT TOP 1 ISNULL(NULL, 47) / 10": true,
 		"SELECT TOP 1 47 / 10":               true,

@@ -146,6 +146,9 @@ func (s *execution) replay(entry *cacheEntry, check *cacheCheck) (*Result, error
 	if err := cmp.Or(s.checkEstimate(cached.estimate), s.refuseUnchosenStudy(), s.refuseDoubtful()); err != nil {
 		return nil, err
 	}
+	if err := s.refuseMistakes(); err != nil {
+		return nil, err
+	}
 	s.meter.hit = true
 	rows := &cachedRows{execution: s, cached: cached, batches: entry.Batches}
 	return &Result{Fields: slices.Clone(cached.fields), Estimate: cached.estimate, source: rows}, nil
@@ -174,13 +177,16 @@ func (s *execution) runAndFill(q sqlparse.Query, fill *cacheFill, keyBytes int) 
 	}
 	if !f.read.repeatable() || len(f.reads) == 0 {
 		fill.Abandon()
-		return s.startQuery(plan)
+		return s.startWidening(q, plan)
 	}
 
 	early := s.env.Warnings.Since(0)
-	res, err := s.startQuery(plan)
+	res, err := s.startWidening(q, plan)
 	if err != nil {
 		return nil, err
+	}
+	if s.wideQuotients {
+		early = nil // they were those of the first plan, and the rows raise their own
 	}
 	cached := &cachedQuery{
 		fields: slices.Clone(res.Fields), estimate: res.Estimate, early: early,

@@ -30,6 +30,7 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 	b = fmt.Appendf(b, "%#v %t", s.principal, s.req.CompleteOnly)
 	// These hide rows without changing a table: the codes that count as one hospital, and the erased controls of pairs.
 	b = fmt.Appendf(b, " %d %d", sources.Version(s.snap), erasure.ChangedAt(s.snap))
+	b = fmt.Append(b, s.refusedMistakes()) // they decide which probes run, and how many decimals a quotient gets
 	if s.req.Caller != nil {
 		b = fmt.Appendf(b, " for %q", s.req.Caller.Owner())
 	}

@@ -49,6 +49,7 @@ type cachedRows struct {
 
 func (r *cachedRows) next(ctx context.Context) (*batch.Batch, error) {
 	r.raise(r.cached.raised)
+	r.failed = cmp.Or(r.failed, r.refuseMistakesInRows())
 	if r.failed != nil || len(r.batches) == 0 {
 		return nil, r.failed
 	}

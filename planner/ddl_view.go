@@ -85,6 +85,9 @@ func (d *ddlHandler) defineView(n *sqlparse.CreateView) (*schema.Table, error) {
 	b.OnUnqualified = func(p sqlparse.Pos, database string) { unqualified[p.Offset] = database }
 	v, err := b.DefineView(n)
 	d.exec.warn(b.Warnings)
+	if err == nil {
+		err = d.exec.refuseMistakes()
+	}
 	isElsewhere := func(database string) bool { return database != v.DatabaseName() }
 	if err != nil || !slices.ContainsFunc(slices.Collect(maps.Values(unqualified)), isElsewhere) {
 		return v, err

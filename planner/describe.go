@@ -21,6 +21,9 @@ func (s *execution) describe(stmt sqlparse.Statement) (*Result, error) {
 		if err := s.validatePrepared(s.prepared(s.req.SQL)); err != nil {
 			return nil, err
 		}
+		if err := s.refuseMistakes(); err != nil { // those that the parser has found
+			return nil, err
+		}
 		if q, ok := n.(sqlparse.Query); ok {
 			fields = s.expectedFields(q)
 		}

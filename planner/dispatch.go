@@ -93,7 +93,8 @@ func (s *execution) parseAndRun() (*Result, error) {
 	res, err := s.runWith(options)
 	if s.executing == nil && s.needs.InDashComment(err) {
 		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
-		options.DashComments, s.warnings = true, nil
+		options.DashComments = true
+		s.warnings, s.mistakes = nil, nil
 		return s.runWith(options)
 	}
 	return res, err

@@ -122,7 +122,7 @@ func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Re
 
 // openOrDivide is openRows that may set the Query of an insertion instead.
 func (d *dmlHandler) openOrDivide(b *bind.Binder, tree logical.Node, into *Insertion) (rowSource, *Result, error) {
-	if err := cmp.Or(d.exec.strictError(), d.exec.checkJobTables()); err != nil {
+	if err := cmp.Or(d.exec.strictError(), d.exec.refuseMistakes(b.Warnings...), d.exec.checkJobTables()); err != nil {
 		return nil, nil, err
 	}
 	if v, ok := tree.(*logical.Values); ok && v.Source == "" && v.Feed == nil {
@@ -170,8 +170,8 @@ type writeInput struct{ *queryRows }
 
 func (p *writeInput) next(ctx context.Context) (*batch.Batch, error) {
 	b, err := p.queryRows.next(ctx)
-	if err == nil {
-		err = p.strictError()
+	if err == nil || isMistake(err) { // MySQL's strict mode has no way out, so its error comes first
+		err = cmp.Or(p.strictError(), err)
 	}
 	if err != nil {
 		return nil, err

@@ -47,7 +47,7 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 
 // writeRows runs a plan that produces a table's columns and inserts its rows.
 func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion, p sqlparse.Pos) (*Result, error) {
-	d.exec.warnOfBareNumbers(tree)
+	d.exec.doubtBareNumbers(b, tree)
 	rows, res, err := d.openOrDivide(b, tree, in)
 	if res != nil || err != nil {
 		return res, err

@@ -201,7 +201,7 @@ func (m *mutation) redefine() error {
 	return err
 }
 
-// bindAssignments validates SET before any data is read, warns about possible rounding, and extends it to companions.
+// bindAssignments validates SET before any data is read, and extends it to companions.
 func (m *mutation) bindAssignments() error {
 	b := m.exec.probingBinder()
 	if err := b.CheckQuotedCondition(m.where, m.table); err != nil {
@@ -249,7 +249,7 @@ func (m *mutation) bindAssignments() error {
 	m.exec.warn(b.Warnings)
 	m.next, m.values = into.Table, into.Assignments(values, m.oldValue)
 	m.next.Columns = slices.Concat(m.table.Columns, m.next.Columns[len(m.table.Columns):]) // traits stay aside
-	return err
+	return cmp.Or(err, m.exec.refuseMistakes())
 }
 
 // warnOfOldValues warns if a value reads a column assigned earlier in SET. Like standard SQL we use the old value,
@@ -475,7 +475,7 @@ func (m *mutation) newValue(column int) sqlparse.Expr {
 	return &sqlparse.Case{
 		Pos:   p,
 		Whens: []sqlparse.Expr{m.matchExpr()},
-		Thens: []sqlparse.Expr{&sqlparse.Cast{Pos: p, Operand: to, Type: m.next.Columns[column].Type.String()}},
+		Thens: []sqlparse.Expr{bind.CastToColumn(to, m.next.Columns[column])},
 		Else:  m.oldValue(column),
 	}
 }

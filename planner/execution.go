@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/planner/activity"
@@ -45,6 +46,13 @@ type execution struct {
 	release  func()   // releases the admission permit; nil before admission
 	plans    int      // number of plans built so far
 	cleanups []func() // run by end
+
+	mistakes []bind.Warning // the warnings with one of mistakeCodes, with their positions and fixes
+
+	// See startWidening.
+	showsDivision bool // the result has a quotient that may be too small for its decimals
+	mayWiden      bool // such a quotient is no error yet
+	wideQuotients bool // one was found
 
 	cancel  context.CancelCauseFunc
 	ticket  *priority.Ticket
@@ -248,6 +256,7 @@ func (s *execution) newBinder() *bind.Binder {
 		Seed: s.seed, OnFunction: s.footprint.addFunction,
 		Use:       s.req.CurrentDatabase(),
 		Temporary: s.readTemporary,
+		Mistakes:  mistakeCodes,
 		Quotients: quotient.Options{Steps: s.env.Budget(), NoSplitSums: s.debug().NoSplitSums},
 	}
 }
@@ -257,6 +266,9 @@ const maxLocatedWarnings = 1000
 
 func (s *execution) warn(list []bind.Warning) {
 	for i, w := range list {
+		if slices.Contains(mistakeCodes, w.Code) {
+			s.mistakes = append(s.mistakes, w)
+		}
 		out := Warning{Code: w.Code, Message: w.Message}
 		if i >= maxLocatedWarnings {
 			s.addWarning(out)

@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"strings"
+
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -22,9 +24,11 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	defer func(was execution) {
 		s.ctx, s.req, s.env = was.ctx, was.req, was.env
 		s.session, s.overridden = was.session, was.overridden
+		s.mistakes = was.mistakes
 	}(*s)
 
 	req := *s.req
+	req.Accept = strings.Join(s.acceptedCodes(), ",") // the session is replaced below
 	req.SQL, req.Params = text, nil
 	req.Zone, req.Database = def.Zone, def.Database
 	req.CompleteOnly = false
@@ -35,10 +39,14 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 		s.ctx = expr.WithWarnings(s.ctx, s.env.Warnings)
 	}
 	s.req, s.overridden = &req, nil
+	s.mistakes = nil // their positions refer to another text
 
 	collation := schema.TextValue(sqlparse.CollationOf(def.Query))
 	s.session = &sessions.State{Settings: map[string]schema.Value{bind.CollationSetting: collation}}
-	return s.withRightsOf(saved.ObjectOf(caller.Policy(), t), fn)
+	if err = s.withRightsOf(saved.ObjectOf(caller.Policy(), t), fn); !actsForOwner(caller, t) {
+		return withoutMistakeDetails(err)
+	}
+	return err
 }
 
 // withRightsOf runs fn with the rights of an object's owner.

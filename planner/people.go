@@ -2,15 +2,11 @@ package planner
 
 import (
 	"context"
-	"fmt"
-	"slices"
 
 	"github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/guard"
-	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -41,28 +37,6 @@ func (s *execution) newGuard(rights *access.Rights) *guard.Resolver {
 		}
 	}
 	return guard.New(rights, s.snap).With(people)
-}
-
-// warnOfBareNumbers speaks up if a query takes the patients of different hospitals for one.
-func (s *execution) warnOfBareNumbers(tree logical.Node) {
-	if !slices.ContainsFunc(s.footprint.reads, func(r store.TableRead) bool { return r.Table.Subject.PerSource }) {
-		return
-	}
-	for _, use := range s.storing().Tracer().BareUses(tree) {
-		t := use.Scan.Table
-		a := s.guard.Access(t)
-		if !a.Visible || !t.HasSubject() { // a granted view reads it
-			continue
-		}
-		// The warning must not depend on rows that are hidden.
-		_, sole := s.snap.SoleSource(t.ID, use.Scan.Version)
-		if sole && a.RowFilter == nil && t.Subject.SourceColumn == 0 {
-			continue
-		}
-		s.warnOnce(Warning{Code: "bare-identifier", Message: fmt.Sprintf("%s by %q takes patients of different "+
-			"sources for one, because each source of %s has its own numbers; use %s instead", use.Verb,
-			logical.ColumnField(t, t.Subject.Column).Name, t.Name, schema.VirtualSubject)})
-	}
 }
 
 // spareOptedOut keeps a member's UPDATE or DELETE from matching, and so from telling of, the rows that opt-outs hide.

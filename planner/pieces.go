@@ -52,6 +52,9 @@ func (e *Engine) RunPlan(
 		if err == nil && p.Strict {
 			err = strictError(warnings)
 		}
+		if err == nil {
+			err = firstMistake(warnings.Since(0), p.Refused)
+		}
 		if err == nil && p.Signs != nil {
 			err = store.CheckSigns(b, p.Signs.Def)
 		}
@@ -109,6 +112,7 @@ func (s *execution) encodePiece(b *bind.Binder, tree logical.Node, p portion.Por
 		return nil, err
 	}
 	p.Estimate, p.Large = plan.Bytes, plan.Bytes >= minSharedBytes
+	p.Refused = s.refusedMistakes()
 	return p.Encode(plan.Plan)
 }
 
@@ -124,7 +128,7 @@ func (s *execution) divide(plan *physical.Plan, in *Insertion) *pieces.Query {
 		return nil
 	}
 
-	p, refund := portion.Portion{Strict: true}, plan.Bytes
+	p, refund := portion.Portion{Strict: true, Refused: s.refusedMistakes()}, plan.Bytes
 	if in.Expect != 0 { // a new table may copy whatever is stored
 		p.Signs = &catalog.TableText{Def: in.Table}
 	}

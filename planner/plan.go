@@ -39,14 +39,15 @@ func (s *execution) planQuery(q sqlparse.Query) (_ *physical.Plan, err error) {
 // bindQuery binds a query and raises its warnings. Whatever depends on the catalog but not on the rows that are read
 // belongs here, because a cached result goes through it again once the catalog has changed.
 func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, error) {
-	b.Filters = s.req.boundFilters()
+	b.Filters, b.WideQuotients = s.req.boundFilters(), s.wideQuotients
 	tree, err := b.Bind(q)
 	s.footprint.origins, s.footprint.named = b.Origins, b.Named
+	s.showsDivision = b.ShowsDivision
 	s.warn(b.Warnings)
 	if err != nil {
 		return nil, err
 	}
-	s.warnOfBareNumbers(tree)
+	s.doubtBareNumbers(b, tree)
 	s.warnOfUnchosenStudy()
 	if b.OnDoubt != nil {
 		s.doubtExtracts()
@@ -60,7 +61,7 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 // planTree plans a bound tree, and decides on the warnings that depend on its rows.
 func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
 	defer s.env.Steps.Begin().End(&err)
-	if err := cmp.Or(s.checkOneStudy(tree), s.refuseUnchosenStudy()); err != nil {
+	if err := cmp.Or(s.checkOneStudy(tree), s.refuseUnchosenStudy(), s.refuseMistakes(b.Warnings...)); err != nil {
 		return nil, err
 	}
 	plan, err := s.optimize(b, tree)
@@ -310,7 +311,7 @@ func (s *execution) runToEnd(b *bind.Binder, tree logical.Node, yield func([]sch
 
 	for {
 		rows, err := stream.Next(s.ctx)
-		if rows == nil || err != nil {
+		if err = cmp.Or(err, s.refuseMistakesInRows()); rows == nil || err != nil {
 			return err
 		}
 		if err := bind.EachRow(rows, yield); err != nil {

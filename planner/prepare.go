@@ -80,7 +80,7 @@ func isValueIndependent(err error) bool {
 	e := errs.As(err)
 	return e == nil || slices.Contains([]string{
 		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",
-		"unknown-database", "misplaced-list",
+		"unknown-database", "misplaced-list", "caret-is-xor", "quoted-column",
 	}, e.Code)
 }
 
@@ -105,7 +105,7 @@ func (s *execution) bindPrepared(p sessions.Prepared) (stmt sqlparse.Statement, 
 	probe := *s
 	probe.req = &req
 	probe.missing = &missing
-	probe.warnings = nil
+	probe.warnings, probe.mistakes = nil, nil
 	if err := sqlparse.ResolveTargets(stmt, probe.resolveTarget); err != nil {
 		return nil, false, err
 	}
@@ -116,7 +116,10 @@ func (s *execution) bindPrepared(p sessions.Prepared) (stmt sqlparse.Statement, 
 			plain.Into, n = nil, &plain
 		}
 		n, _ = withoutSleep(n)
-		_, err = probe.newBinder().Bind(n)
+		b := probe.newBinder()
+		if _, err = b.Bind(n); err == nil {
+			err = probe.refuseMistakes(b.Warnings...)
+		}
 	case *sqlparse.Explain:
 		_, err = probe.newBinder().Bind(n.Query)
 	case *sqlparse.Insert, *sqlparse.Delete, *sqlparse.Update:

@@ -28,10 +28,10 @@ func (s *execution) planAndStart(q sqlparse.Query) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.startQuery(plan)
+	return s.startWidening(q, plan)
 }
 
-func (s *execution) startQuery(plan *physical.Plan) (_ *Result, err error) {
+func (s *execution) startQuery(plan *physical.Plan, deferred bool) (_ *Result, err error) {
 	res := &Result{Fields: plan.Fields, Estimate: estimateOf(plan).plus(s.meter.earlier)}
 	if s.req.DryRun {
 		res.source = &constantRows{end: s.end, done: s.planStats(plan)}
@@ -41,7 +41,7 @@ func (s *execution) startQuery(plan *physical.Plan) (_ *Result, err error) {
 	if err := s.checkBytes(plan); err != nil {
 		return nil, err
 	}
-	if s.req.Deferred {
+	if deferred {
 		res.source = &deferredRows{exec: s, plan: plan}
 		return res, nil
 	}

@@ -36,6 +36,9 @@ func (r *queryRows) next(ctx context.Context) (*batch.Batch, error) {
 	r.client.Return()
 	b, err := r.stream.Next(r.ctx)
 	stop()
+	if err == nil {
+		err = r.refuseMistakesInRows()
+	}
 	switch {
 	case err != nil:
 		r.failed = r.annotateError(err)

@@ -101,7 +101,7 @@ func (s *execution) evalSmallQuery(q *sqlparse.Select) ([][]schema.Value, []batc
 
 	fields := tree.Fields()
 	if row := constantRow(tree, s.env); row != nil {
-		return [][]schema.Value{row}, fields, nil
+		return [][]schema.Value{row}, fields, s.refuseMistakes()
 	}
 	if s.req.DryRun {
 		row := make([]schema.Value, len(fields))

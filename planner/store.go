@@ -96,8 +96,10 @@ func (st storingStatement) Warn(code, message string) {
 	st.exec.warnOnce(Warning{Code: code, Message: message})
 }
 
-// Start is not strict about conversions, unlike INSERT: a computed table holds whatever its query returns.
 func (st storingStatement) Start(b *bind.Binder, tree logical.Node) (store.Rows, func() error, error) {
+	if st.exec.footprint.storesRows {
+		st.exec.doubtBareNumbers(b, tree)
+	}
 	plan, err := st.exec.planTree(b, tree)
 	if err != nil {
 		return nil, nil, err

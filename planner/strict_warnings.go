@@ -20,7 +20,7 @@ const acceptVariable = "assay_accept"
 var strictCodes = []string{"mixed-units", "limits-as-values", "words-as-null", "not-copied"}
 
 // acceptableCodes has also the warning of which refuseUnchosenStudy makes only some cases an error.
-var acceptableCodes = append(slices.Clip(strictCodes), codeStudyNotChosen)
+var acceptableCodes = slices.Concat(strictCodes, []string{codeStudyNotChosen}, mistakeCodes)
 
 func splitCodes(list string) []string {
 	return strings.Fields(strings.ToLower(strings.ReplaceAll(list, ",", " ")))

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,12 +30,19 @@ type Assay struct {
 	Node  *node.Node
 	Debug planner.Debug // planner switches, which must not affect results
 
+	// Accept is planner.Request.Accept for the requests that have none. At first it lists what MySQL computes.
+	Accept string
+
 	engine  *planner.Engine
 	session *sessions.State     // carried from statement to statement
 	cluster *remotetest.Cluster // nil until Spread
 	loads   int                 // deliveries, and hence segments, per table
 	closed  bool
 }
+
+// asMySQL accepts the SQL that MySQL computes and Assay refuses as a mistake, so that their results can be compared.
+const asMySQL = "caret-is-xor,compared-as-text,date-as-number,date-pattern,digits-lost,hex-as-text,keyword-as-alias," +
+	"may-cut,may-round,not-a-date,not-a-number,quoted-column,shown-as-zero,text-pattern"
 
 // StartAssay opens a node on dir. flags are assay serve flags without the dashes.
 func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assay, error) {
@@ -51,7 +59,7 @@ func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assa
 	if err != nil {
 		return nil, err
 	}
-	return &Assay{Node: n, engine: n.Engine(), loads: 1}, nil
+	return &Assay{Node: n, engine: n.Engine(), loads: 1, Accept: asMySQL}, nil
 }
 
 // Spread simulates a cluster over loopback HTTP. Each table gets one segment per node, each with the given number of
@@ -172,6 +180,8 @@ func (a *Assay) Ask(ctx context.Context, req *planner.Request) ([][]*string, []p
 	if req.Session == nil {
 		req.Session = a.session
 	}
+
+	req.Accept = cmp.Or(req.Accept, a.Accept)
 
 	res, err := a.engine.Query(ctx, req)
 	if err != nil {

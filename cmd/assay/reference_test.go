@@ -333,6 +333,8 @@ var builtMessages = map[string]string{
 	"method-not-allowed": "the route does not take this method",
 	"mixed-units":        "a value is aggregated or compared across units",
 	"unmapped-results":   "results that are not mapped are left out",
+	"may-round":          "a value has more digits than its column keeps",
+	"bare-identifier":    "a count, group or join takes the patients of different sources for one",
 	"no-row-policy":      "the table has row policies, and none shows you any rows",
 	"not-positive":       "a geometric mean leaves out a value that is 0 or negative",
 	"shown-as-zero":      "a value that is not zero is shown as zero",

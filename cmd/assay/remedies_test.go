@@ -25,8 +25,9 @@ var builtCodes = map[string]string{
 func codeUses(t *testing.T) (uses []codeUse, kinds []string) {
 	found, kinds, err := findCodes("../..")
 	noError(t, err)
+	ofRows := []string{expr.CodeNotPositive, expr.CodeShownAsZero, expr.CodeMayCut, expr.CodeMayRound}
 	for _, use := range found {
-		if use.code == expr.CodeNotPositive || use.code == expr.CodeShownAsZero { // the syntax does not tell
+		if slices.Contains(ofRows, use.code) { // the syntax does not tell
 			use.kind = warningKind
 		}
 		prefix, endings := strings.TrimSuffix(use.code, "…"), builtCodes[use.code]

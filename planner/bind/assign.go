@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -17,8 +19,8 @@ import (
 // assigner converts values to the types of table columns, for INSERT, UPDATE and CREATE TABLE ... AS.
 type assigner struct{ *statement }
 
-// castToColumn converts an expression to a column's type. A value that does not fit fails at run time. Possible
-// rounding is only a warning, as in MySQL.
+// castToColumn converts an expression to a column's type. A value that does not fit fails at run time, and one that
+// loses digits raises a warning.
 func (a *assigner) castToColumn(e expr.Expr, c *schema.Column, p sqlparse.Pos) (expr.Expr, error) {
 	if e.Type().Kind == schema.Null {
 		return &expr.Literal{Value: schema.NullValue(c.Type)}, nil
@@ -27,11 +29,54 @@ func (a *assigner) castToColumn(e expr.Expr, c *schema.Column, p sqlparse.Pos) (
 	if err != nil {
 		return nil, a.report.Locate(prefixError(err, fmt.Sprintf("column %q: ", c.Name)), p)
 	}
-	if reported.MayRound(e.Type(), c.Type) {
-		a.report.WarnOnce(p, "may-round",
-			fmt.Sprintf("column %q is %s: extra digits of %s values are rounded", c.Name, c.Type, e.Type()))
+	return checkRounding(e, out, c)
+}
+
+// columnCast is the syntax for the new value of a column in an UPDATE.
+type columnCast struct {
+	sqlparse.Expr
+	column schema.Column
+}
+
+// CastToColumn returns the syntax for a value in a column's type. Unlike CAST, it does not mean to lose digits.
+func CastToColumn(value sqlparse.Expr, c schema.Column) sqlparse.Expr { return &columnCast{value, c} }
+
+func (b *exprBinder) bindColumnCast(c clause, e *columnCast) (expr.Expr, error) {
+	cast := &sqlparse.Cast{Pos: e.Position(), Operand: e.Expr, Type: e.column.Type.String()}
+	exact, err := b.bindExpr(c, function.CastOperand(cast))
+	if err != nil {
+		return nil, err
 	}
-	return out, nil
+	converted, err := b.functions.BindCast(exact, cast)
+	if err != nil {
+		return nil, err
+	}
+	return checkRounding(exact, converted, &e.column)
+}
+
+// checkRounding makes a conversion raise may-round if it changes a value. A quotient has no last digit, so it has to be
+// rounded wherever it is stored.
+func checkRounding(exact, converted expr.Expr, c *schema.Column) (expr.Expr, error) {
+	from, to := exact.Type(), converted.Type()
+	if from.IsText() && to.Kind == schema.Decimal && to.Scale > 0 {
+		from = schema.TypeDouble
+	}
+	if from.Unrounded || !reported.MayRound(from, to) {
+		return converted, nil
+	}
+	exact, err := expr.NewCast(exact, from, true)
+	if err != nil {
+		return nil, err
+	}
+	return warnIfRounded(exact, converted, fmt.Sprintf("column %q is %s, and a value has more digits", c.Name, c.Type))
+}
+
+func warnIfRounded(exact, converted expr.Expr, message string) (expr.Expr, error) {
+	changed, err := expr.NewCall("<>", converted, exact)
+	if err != nil {
+		return nil, err
+	}
+	return expr.NewCall(expr.WarnIf, converted, changed, literal.Text(expr.CodeMayRound+" "+message))
 }
 
 // convert casts a value to a column's type. A duration is stored in one spelling, and other text is refused.
@@ -126,6 +171,7 @@ func (a *assigner) evalItem(
 
 // evalValue evaluates e, which is bound from item, and converts it to the column's type.
 func (a *assigner) evalValue(e expr.Expr, item sqlparse.Expr, c *schema.Column) (schema.Value, error) {
+	isQuotient := e.Type().Unrounded
 	e = a.fold(e)
 	if e.Type().Kind == schema.Null {
 		return schema.NullValue(c.Type), nil
@@ -136,9 +182,10 @@ func (a *assigner) evalValue(e expr.Expr, item sqlparse.Expr, c *schema.Column) 
 		return schema.Value{}, a.report.Locate(prefixError(err, fmt.Sprintf("column %q: ", c.Name)), item.Position())
 	}
 	if l, ok := a.fold(cast).(*expr.Literal); ok {
-		if a.wasRounded(l, e) {
-			a.report.WarnOnce(item.Position(), "may-round",
-				fmt.Sprintf("column %q is %s: values with more digits were rounded", c.Name, c.Type))
+		if !isQuotient && a.wasRounded(l, e) {
+			a.report.WarnOnce(item.Position(), "may-round", fmt.Sprintf("column %q is %s, and a value has more "+
+				"digits; write ROUND(x, n) or a CAST if that is intended, or give the column a type with more digits",
+				c.Name, c.Type))
 		}
 		return l.Value, nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/diag"
 	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/bind/function"
 	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
@@ -62,6 +63,11 @@ type Binder struct {
 	// system tables as assay.NAME.
 	Named []string
 
+	// Mistakes are the codes of the warnings that also reach the reader of a granted view, without their details.
+	Mistakes []string
+	// WideQuotients makes Bind show divisions with quotient.StoredScale decimals. Bind sets ShowsDivision if there are any.
+	WideQuotients, ShowsDivision bool
+
 	Warnings []Warning // appended to by every call
 	Origins  []Origin  // of the result's columns, set by Bind; nil unless the query is a plain SELECT
 }
@@ -75,8 +81,8 @@ func (b *Binder) Bind(q sqlparse.Query) (_ logical.Node, err error) {
 	st := b.begin()
 	st.outermost = q
 	n, err := st.bindResult(q)
-	if err == nil {
-		n, err = quotient.WarnOfZeros(n)
+	if err == nil && st.session.divIncrement() >= function.DefaultDivIncrement { // else few decimals were asked for
+		n, b.ShowsDivision, err = quotient.WarnOfZeros(n, b.WideQuotients)
 	}
 	if err != nil {
 		return nil, err
@@ -163,7 +169,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 		seed:       b.Seed,
 		run:        b.Run,
 		quotients:  b.Quotients,
-		totals:     &statementTotals{planOnly: b.PlanOnly, volatile: b.Volatile},
+		totals:     &statementTotals{planOnly: b.PlanOnly, volatile: b.Volatile, mistakes: b.Mistakes},
 		companions: companionTables{mayHold: b.MayHold},
 		viewStack:  enclosingViews,
 	}

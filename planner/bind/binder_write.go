@@ -133,7 +133,7 @@ func (b *Binder) TableColumn(t *schema.Table, c sqlparse.Name) (int, error) {
 		t.Name, c.Name).Suggest(sqlparse.Nearest(c.Name, names)...)
 }
 
-// CheckAssignable fails if a value cannot be converted to its column's type, and warns if it may be rounded.
+// CheckAssignable fails if a value cannot be converted to its column's type.
 func (b *Binder) CheckAssignable(values []batch.Field, columns []*schema.Column, p sqlparse.Pos) error {
 	a := b.newAssigner()
 	for i, f := range values {

@@ -268,13 +268,13 @@ func (b *cteBinder) bindIteration(
 		}
 
 		for i, f := range r.columns {
-			if losesDecimals(p.Exprs[i].Type(), f.Type) {
-				b.report.WarnOnce(op.Pos, "may-round",
-					fmt.Sprintf("column %q of %q is rounded to %s in every iteration, "+
-						"the type that the first query gives it; CAST it there to keep more digits", f.Name,
-						c.Name, f.Type))
+			exact := p.Exprs[i]
+			p.Exprs[i], err = expr.NewCast(exact, f.Type, false)
+			if err == nil && losesDecimals(exact.Type(), f.Type) {
+				p.Exprs[i], err = warnIfRounded(exact, p.Exprs[i], fmt.Sprintf("column %q of %q is rounded in every "+
+					"iteration to %s, the type that the first query gives it", f.Name, c.Name, f.Type))
 			}
-			if p.Exprs[i], err = expr.NewCast(p.Exprs[i], f.Type, false); err != nil {
+			if err != nil {
 				return nil, b.report.Locate(fmt.Errorf("column %q of %q: %w", f.Name, c.Name, err), op.Pos)
 			}
 			p.Names[i] = f.Name
@@ -289,5 +289,5 @@ func (b *cteBinder) bindIteration(
 }
 
 func losesDecimals(from, to schema.Type) bool {
-	return to.IsExact() && (from.Kind == schema.Double || !to.Unrounded && (from.Unrounded || from.Scale > to.Scale))
+	return to.IsExact() && !to.Unrounded && (from.Kind == schema.Double || from.Unrounded || from.Scale > to.Scale)
 }

@@ -105,6 +105,8 @@ func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) 
 		return b.bindStoredValue(c, e)
 	case *defaultValue:
 		return b.bindDefault(e.column, e.Pos)
+	case *columnCast:
+		return b.bindColumnCast(c, e)
 	case *assignedPart:
 		return b.bindAssignedPart(c, e)
 	case *sqlparse.Literal:

@@ -56,7 +56,7 @@ type conditionBinder struct {
 // newBinder takes a nil env to leave the clock unread.
 func (c *Conditions) newBinder(env *expr.Env, onTable func(*schema.Table, Access)) *conditionBinder {
 	st := &statement{
-		report: diag.NewReporter("", new([]sqlparse.Warning)), env: env, totals: &statementTotals{},
+		report: diag.NewReporter("", new([]sqlparse.Warning)), env: env, totals: &statementTotals{isPolicy: true},
 		session: session{database: c.Table.Database},
 	}
 	cat := &catalog{snapshot: onlyTables{c.Today}, policy: listPolicy{}, onTable: onTable, version: c.Today.Index()}

@@ -32,6 +32,7 @@ func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
 	st.names.collations, st.storedFunctions = &st.totals.collations, &storedBinder{st, cat}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement(), st.totals.markVolatile)
+	st.functions.AsMySQL = st.totals.isPolicy
 	st.names.functions, st.names.passedOn = st.functions, st.passedOn
 	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
 

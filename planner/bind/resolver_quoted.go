@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -16,17 +17,17 @@ func (r *resolver) warnQuotedName(c clause, l *sqlparse.Literal) {
 	letters := alphanumeric(l.Text)
 	for outer := r.outer; c.scope != nil; c, outer = outer.clause, outer.parent {
 		if c.resolves(&sqlparse.Column{Name: l.Text}) {
-			r.report.Warn(l.Pos, "quoted-column",
-				"%q is a string here, not the column of that name; quote names with backticks, "+
-					"or set dialect=athena or ansi_quotes=1", l.Text)
+			r.report.WarnWithFix(l.Pos, "quoted-column", fmt.Sprintf("%q is a string here, not the column of that "+
+				"name; quote names with backticks, or set dialect=athena or ansi_quotes=1", l.Text), nameFix(l, l.Text))
 			return
 		}
 
 		// A load replaces some punctuation of a header: "Glucose (mg/dL)" becomes `Glucose (mg_dL)`.
 		for _, col := range c.scope.cols {
-			if letters != "" && !col.hidden && !col.denied && alphanumeric(col.name) == letters {
-				r.report.Warn(l.Pos, "quoted-column", "%q is a string here; for the column write `%s`",
-					l.Text, col.name)
+			resembles := spells(l.Text, col.name) || len(letters) > maxAbbreviation && alphanumeric(col.name) == letters
+			if resembles && !col.hidden && !col.denied {
+				r.report.WarnWithFix(l.Pos, "quoted-column",
+					fmt.Sprintf("%q is a string here; for the column write `%s`", l.Text, col.name), nameFix(l, col.name))
 				return
 			}
 		}
@@ -35,6 +36,13 @@ func (r *resolver) warnQuotedName(c clause, l *sqlparse.Literal) {
 			return
 		}
 	}
+}
+
+// maxAbbreviation is the most letters of a word such as "N/A", which resembles the column na only by chance.
+const maxAbbreviation = 2
+
+func nameFix(l *sqlparse.Literal, name string) sqlparse.Fix {
+	return sqlparse.Fix{Pos: l.Pos, Text: "`" + strings.ReplaceAll(name, "`", "``") + "`"}
 }
 
 // warnQuotedConstant warns about a double-quoted string where a constant makes little sense. It is probably a

@@ -93,6 +93,9 @@ type statementTotals struct {
 	planOnly bool  // see Binder
 	volatile *bool // see Binder
 
+	mistakes []string // see Binder
+	isPolicy bool     // see function.Binder.AsMySQL
+
 	viewMasks map[*schema.Table][]string // for each column of a standard view; see passedColumns
 }
 

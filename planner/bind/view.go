@@ -73,11 +73,13 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 // reader learns nothing of its tables from errors or warnings.
 func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.Pos) (logical.Node, error) {
 	st, cat := *b.statement, *b.catalog
-	st.report, st.session.settings = diag.NewReporter(b.report.SQL, new([]sqlparse.Warning)), nil
+	var warnings []sqlparse.Warning
+	folded := &expr.Warnings{}
+	st.report, st.session.settings = diag.NewReporter(b.report.SQL, &warnings), nil
 	st.session.roles, cat.borrowed = nil, true
 	st.onDoubt = nil // a probe would tell of rows that the view does not show
 	if b.env != nil {
-		st.env = &expr.Env{Now: b.env.Now, Steps: b.env.Steps}
+		st.env = &expr.Env{Now: b.env.Now, Steps: b.env.Steps, Warnings: folded}
 	}
 	if b.run != nil {
 		st.run = func(n logical.Node, yield func([]schema.Value) error) error {
@@ -104,6 +106,15 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 			WithHint("its owner or an administrator can renew it with CREATE OR REPLACE SQL SECURITY DEFINER VIEW; "+
 				"if its owner has left, it needs %s",
 				saved.Object{Kind: saved.KindView, Name: v.Name, Database: v.Database}.AlterOwner("name"))
+	}
+
+	for _, w := range folded.Since(0) {
+		warnings = append(warnings, sqlparse.Warning{Code: w.Code})
+	}
+	for _, w := range warnings {
+		if slices.Contains(b.totals.mistakes, w.Code) {
+			b.report.WarnOnce(p, w.Code, "view \""+v.Name+"\" has a mistake; its owner sees it by running its query")
+		}
 	}
 
 	var rows logical.Node = &logical.Barrier{Input: n, View: v.Name}

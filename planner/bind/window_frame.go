@@ -179,9 +179,9 @@ func (b *frameBinder) rangeBound(bound *sqlparse.FrameBound, key orderKey) (expr
 	back := (bound.Kind == sqlparse.Preceding) != key.desc
 	switch {
 	case bound.Unit != "" && back:
-		return expr.NewCall("date_sub", key.expr, l, &expr.Literal{Value: schema.TextValue(bound.Unit)})
+		return b.functions.AddInterval("date_sub", key.expr, l, &expr.Literal{Value: schema.TextValue(bound.Unit)})
 	case bound.Unit != "":
-		return expr.NewCall("date_add", key.expr, l, &expr.Literal{Value: schema.TextValue(bound.Unit)})
+		return b.functions.AddInterval("date_add", key.expr, l, &expr.Literal{Value: schema.TextValue(bound.Unit)})
 	case !l.Value.Type.IsNumeric():
 		return nil, b.badFrame(p, 3586, "a frame offset must be a number")
 	case back:

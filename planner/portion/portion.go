@@ -14,8 +14,9 @@ type Portion struct {
 	Stages [][]byte    `json:"stages"`
 	Shared map[int]int `json:"shared,omitempty"`
 
-	Strict   bool               `json:"strict,omitempty"` // a lossy conversion fails it
-	Signs    *catalog.TableText `json:"signs,omitempty"`  // the table whose comparators must be signs
+	Strict   bool               `json:"strict,omitempty"`  // a lossy conversion fails it
+	Refused  []string           `json:"refused,omitempty"` // so do the warnings with these codes
+	Signs    *catalog.TableText `json:"signs,omitempty"`   // the table whose comparators must be signs
 	Timeout  time.Duration      `json:"timeout,omitempty"`
 	Estimate int64              `json:"estimate,omitempty"` // bytes
 	Large    bool               `json:"large,omitempty"`    // its scans are worth sharing among the nodes

@@ -19,6 +19,9 @@ type Options = lex.Options
 // Warning reports legal syntax that is probably a mistake.
 type Warning = lex.Warning
 
+// Fix is a replacement for a part of a statement.
+type Fix = lex.Fix
+
 // Locate converts p to a line and column, or returns nil if p is unknown.
 func Locate(text string, p Pos) *errs.SQLPos { return lex.Locate(text, p) }
 

@@ -1,6 +1,10 @@
 package expr
 
-import "github.com/assaydb/assay/storage/schema"
+import (
+	"strings"
+
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // WarnIf takes a value, a condition and one of the codes below. It returns the value, and warns if the condition is
 // true in any row.
@@ -10,11 +14,24 @@ const WarnIf = "warn if"
 const (
 	CodeShownAsZero = "shown-as-zero"
 	CodeNotPositive = "not-positive"
+	CodeMayCut      = "may-cut"
+	CodeMayRound    = "may-round" // followed by a space and a sentence that names the column
 )
 
 func conditionalWarning(code string, value Expr) (Warning, bool) {
 	name := abbreviate(Format(value))
+	code, message, _ := strings.Cut(code, " ")
 	switch code {
+	case CodeMayCut:
+		return Warning{
+			Code: code, Message: "CAST AS CHAR(n) cuts digits off a number in " + name,
+			Hint: "CHAR without a length keeps all digits; write LEFT(x, n) if the first ones are meant",
+		}, true
+	case CodeMayRound:
+		return Warning{
+			Code: code, Message: message,
+			Hint: "write ROUND(x, n) or a CAST if that is intended, or give the column a type with more digits",
+		}, true
 	case CodeShownAsZero:
 		return Warning{
 			Code: code, Message: "a value of " + name + " is shown as 0, but is not 0",

@@ -70,6 +70,13 @@ func (r *Reporter) WarnOnce(p sqlparse.Pos, code, text string) {
 	}
 }
 
+// WarnWithFix records a warning that may have a correction, unless its position has one with that code.
+func (r *Reporter) WarnWithFix(p sqlparse.Pos, code, text string, fix sqlparse.Fix) {
+	if !r.Warned(p, code) {
+		*r.warnings = append(*r.warnings, sqlparse.Warning{Code: code, Message: text, Pos: p, Fix: fix})
+	}
+}
+
 // Warned reports whether there is a warning with the given code at p.
 func (r *Reporter) Warned(p sqlparse.Pos, code string) bool {
 	return slices.ContainsFunc(*r.warnings, func(w sqlparse.Warning) bool { return w.Code == code && w.Pos == p })

@@ -12,6 +12,10 @@ import (
 
 // Binder binds the calls and casts of one statement.
 type Binder struct {
+	// AsMySQL rounds the count of an interval and a DECIMAL without digits, and checks no row. A row policy needs that:
+	// it must go on hiding the rows that it has always hidden, and must not warn.
+	AsMySQL bool
+
 	report       *diag.Reporter
 	env          *expr.Env
 	divIncrement int
@@ -35,14 +39,6 @@ func constantText(e expr.Expr) (string, bool) {
 		return "", false
 	}
 	return l.Value.S, l.Value.Type.IsText() && !l.Value.Null
-}
-
-func (b *Binder) mayHaveFraction(n expr.Expr) bool {
-	if l, ok := b.fold(n).(*expr.Literal); ok {
-		_, fraction, _ := strings.Cut(l.Value.String(), ".")
-		return strings.Trim(fraction, "0") != ""
-	}
-	return n.Type().Kind == schema.Double || n.Type().Scale > 0
 }
 
 func wrongArity(name, signature string) error {

@@ -50,8 +50,11 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 		b.report.WarnOnce(e.Pos, "other-dialect", "47 / 10 is 4.7, as in MySQL, and 4 in SQL Server and Postgres; "+
 			"write a DIV b for a whole number, or 1.0 * a / b")
 	case e.Name == "^":
-		b.report.WarnOnce(e.Pos, "caret-is-xor",
-			"^ is the exclusive OR of bits, as in MySQL; write POWER(a, b) for a power")
+		b.warnOfCaret(e)
+	case e.Name == "is null" || e.Name == "is not null":
+		b.allowInvalidDates(args)
+	case (e.Name == "coalesce" || e.Name == "ifnull") && len(args) > 0:
+		b.allowInvalidDates(args[:len(args)-1])
 	case e.Name == "try" && len(args) == 1: // folding is bottom-up and would not see the TRY
 		args[0] = expr.Fold(args[0], b.env.InTry())
 	}
@@ -67,6 +70,29 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 	return expr.AdjustQuotientScale(out, b.divIncrement), nil
 }
 
+// allowInvalidDates takes operands whose NULL the statement expects, as in COALESCE(STR_TO_DATE(x, a), STR_TO_DATE(x,
+// b)). A text that they cannot read as a date is no mistake.
+func (b *Binder) allowInvalidDates(operands []expr.Expr) {
+	for i, e := range operands {
+		if b.AsMySQL || !parsesDate(e) {
+			continue
+		}
+		if tried, err := expr.NewCall("try", expr.Fold(e, b.env.InTry())); err == nil {
+			operands[i] = tried
+		}
+	}
+}
+
+func parsesDate(e expr.Expr) bool {
+	switch e := e.(type) {
+	case *expr.Cast:
+		return e.To.IsTemporal() && (e.Operand.Type().IsText() || parsesDate(e.Operand))
+	case *expr.Call:
+		return e.Name == "str_to_date" || e.Name == "date" && parsesDate(e.Operands[0])
+	}
+	return false
+}
+
 // resolveCall picks the rewrite, macro or built-in for a call and checks its arguments for likely mistakes.
 func (b *Binder) resolveCall(e *sqlparse.Call, args []expr.Expr) (out expr.Expr, err error) {
 	if days := ageIdiom(e, args); days != nil {
@@ -79,6 +105,12 @@ func (b *Binder) resolveCall(e *sqlparse.Call, args []expr.Expr) (out expr.Expr,
 	}
 
 	switch e.Name {
+	case "date_add", "date_sub":
+		if len(args) == 3 {
+			out, err = b.AddInterval(e.Name, args[0], args[1], args[2])
+		} else {
+			out, err = b.callByName(e.Name, args)
+		}
 	case "addtime", "subtime":
 		out, err = b.bindAddTime(e.Name, args)
 	case "multiif":

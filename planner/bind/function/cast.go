@@ -18,12 +18,10 @@ func (b *Binder) BindCast(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error
 	if e.Athena {
 		return b.athenaCast(x, *e, name)
 	}
-	if name == "NUMERIC" && params == "" {
+	// MySQL rounds a DECIMAL without digits to a whole number.
+	keepsDecimals := name == "NUMERIC" || name == "DECIMAL" && !b.AsMySQL && (x.Type().IsText() || b.mayHaveFraction(x))
+	if keepsDecimals && params == "" {
 		return b.castNumeric(x, e.Try)
-	}
-	if name == "DECIMAL" && params == "" && (x.Type().IsText() || b.mayHaveFraction(x)) {
-		b.report.WarnOnce(e.Pos, "whole-decimal", "DECIMAL without digits rounds to a whole number, as in MySQL; "+
-			"write NUMERIC or DECIMAL(18,4) to keep decimals")
 	}
 
 	var t schema.Type
@@ -33,8 +31,7 @@ func (b *Binder) BindCast(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error
 	case "UNSIGNED", "UNSIGNED INTEGER":
 		t = schema.TypeUint64
 	case "CHAR", "NCHAR", "CHARACTER", "VARCHAR", "TEXT", "STRING":
-		b.checkTruncation(e, x, params)
-		return b.castChar(x, params)
+		return b.castCharChecked(x, params)
 	case "TIME":
 		t = schema.TypeTime
 	case "INTERVAL":
@@ -67,19 +64,21 @@ func (b *Binder) BindCast(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error
 	return b.roundSeconds(x, params)
 }
 
-// checkTruncation warns when CHAR(n) may truncate a number, which would then read as a different number.
-func (b *Binder) checkTruncation(e *sqlparse.Cast, x expr.Expr, params string) {
-	longest := len("-0.0000012345678901234567")
-	if l, ok := b.fold(x).(*expr.Literal); ok {
-		longest = len(l.Value.String())
-	} else if t := x.Type(); t.Kind == schema.Decimal {
-		longest = len("-0.") + int(t.Precision)
-	} else if t.IsInteger() {
-		longest = len("-9223372036854775808")
+// castCharChecked warns of each number that CHAR(n) truncates, which would then read as a different number.
+func (b *Binder) castCharChecked(x expr.Expr, params string) (expr.Expr, error) {
+	out, err := b.castChar(x, params)
+	if err != nil || params == "" || b.AsMySQL || !x.Type().IsNumeric() {
+		return out, err
 	}
-	if n, err := strconv.Atoi(strings.TrimSuffix(params, ")")); err == nil && n < longest && x.Type().IsNumeric() {
-		b.report.WarnOnce(e.Pos, "may-cut", "CAST AS "+e.Type+" truncates longer numbers; CHAR keeps all digits")
+	whole, err := b.castChar(x, "")
+	if err != nil {
+		return nil, err
 	}
+	isCut, err := expr.NewCall("<>", out, whole)
+	if err != nil {
+		return nil, err
+	}
+	return expr.NewCall(expr.WarnIf, out, isCut, literal.Text(expr.CodeMayCut))
 }
 
 // roundSeconds rounds to the fractional digits of DATETIME(n) and TIME(n).

@@ -51,7 +51,7 @@ func (b *Binder) checkDateNumbers(e *sqlparse.Call, args []expr.Expr, out expr.E
 	}
 }
 
-// checkDateConstants checks format strings, units and counts that MySQL accepts silently even when they are mistakes.
+// checkDateConstants checks format strings and units that MySQL accepts silently even when they are mistakes.
 func (b *Binder) checkDateConstants(e *sqlparse.Call, args []expr.Expr) error {
 	if len(args) < 2 {
 		return nil
@@ -68,11 +68,6 @@ func (b *Binder) checkDateConstants(e *sqlparse.Call, args []expr.Expr) error {
 			b.report.WarnOnce(e.Pos, "date-pattern", warning)
 		}
 		return err
-	case "date_add", "date_sub":
-		if e.Unit != "" && e.Unit != "second" && !strings.Contains(e.Unit, "_") && b.mayHaveFraction(args[1]) {
-			b.report.WarnOnce(e.Pos, "whole-interval", "INTERVAL n "+strings.ToUpper(e.Unit)+
-				" counts whole units, as in MySQL; n * INTERVAL '1' HOUR or DAY keeps a fraction")
-		}
 	case "date_diff":
 		unit, first := constantText(args[0])
 		agree := strings.EqualFold(unit, "day") &&

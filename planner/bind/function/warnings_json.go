@@ -17,7 +17,7 @@ func (b *Binder) CheckJSONComparison(p sqlparse.Pos, name string, args []expr.Ex
 	switch name {
 	case "<", "<=", ">", ">=", "between", "min", "max":
 		b.report.WarnOnce(p, "compared-as-text", "JSON is ordered by its text, so 9 is above 10; "+
-			"write CAST(doc->>'$.key' AS DOUBLE) for numbers")
+			"write CAST(doc->>'$.key' AS DOUBLE) for numbers, doc->>'$.key' for texts")
 	}
 }
 

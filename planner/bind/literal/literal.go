@@ -44,7 +44,8 @@ func Bind(report *diag.Reporter, env *expr.Env, l *sqlparse.Literal) (expr.Expr,
 func checkNumber(report *diag.Reporter, l *sqlparse.Literal, v schema.Value) {
 	switch {
 	case v.Type.Kind == schema.Double && l.Kind != sqlparse.FloatLiteral:
-		report.WarnOnce(l.Pos, "digits-lost", "a number of more than 38 digits is read as DOUBLE, which keeps about 16")
+		report.WarnOnce(l.Pos, "digits-lost", "a number of more than 38 digits is read as DOUBLE, which keeps "+
+			"about 16; write it with an exponent, as in 1.5e0, if that is enough")
 	case l.Kind == sqlparse.HexLiteral:
 		if _, numeric := parseDouble(strings.TrimSpace(v.S)); numeric {
 			// any other text warns when it is read as a number

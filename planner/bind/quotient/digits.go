@@ -51,33 +51,64 @@ func storedDigits(n logical.Node) (most uint8) {
 	return most
 }
 
-// WarnOfZeros makes a query warn if it shows a division as 0 that is not. That includes a share, such as
-// AVG(value > 5). Any other AVG is left alone, since its exact value would take two more aggregates.
-func WarnOfZeros(n logical.Node) (_ logical.Node, err error) {
-	if union, ok := n.(*logical.Union); ok { // it must remain the root, where its branches keep their order
+// WarnOfZeros makes a query warn if it shows a division as 0 that is not, and reports whether it shows any. That
+// includes a share, such as AVG(value > 5). Any other AVG is left alone, since its exact value would take two more
+// aggregates. With wide, the divisions show StoredScale decimals.
+func WarnOfZeros(n logical.Node, wide bool) (_ logical.Node, divides bool, err error) {
+	if union, ok := n.(*logical.Union); ok && !wide { // it must remain the root, where its branches keep their order
 		out := &logical.Union{Branches: slices.Clone(union.Branches)}
 		for i := 0; err == nil && i < len(out.Branches); i++ {
-			out.Branches[i], err = WarnOfZeros(out.Branches[i])
+			var found bool
+			out.Branches[i], found, err = WarnOfZeros(out.Branches[i], false)
+			divides = divides || found
+		}
+		return out, divides, err
+	}
+
+	columns := shownDivisions(n, divisions{})
+	if len(columns) == 0 {
+		return n, false, nil
+	}
+	n, err = checkColumns(n, columns, wide)
+	return n, true, err
+}
+
+func shownDivisions(n logical.Node, divided divisions) (columns []int) {
+	if union, ok := n.(*logical.Union); ok {
+		for _, branch := range union.Branches {
+			columns = append(columns, shownDivisions(branch, divided)...)
+		}
+		slices.Sort(columns)
+		return slices.Compact(columns)
+	}
+	return slices.DeleteFunc(UnroundedColumns(n), func(c int) bool { return !divided.of(n, c) && !isShare(n, c) })
+}
+
+// checkColumns gives all branches of a union the same types.
+func checkColumns(n logical.Node, columns []int, wide bool) (_ logical.Node, err error) {
+	if union, ok := n.(*logical.Union); ok {
+		out := &logical.Union{Branches: slices.Clone(union.Branches)}
+		for i := 0; err == nil && i < len(out.Branches); i++ {
+			out.Branches[i], err = checkColumns(out.Branches[i], columns, wide)
 		}
 		return out, err
 	}
 
-	divided := divisions{}
-	columns := slices.DeleteFunc(UnroundedColumns(n), func(c int) bool { return !divided.of(n, c) && !isShare(n, c) })
-	if len(columns) == 0 {
-		return n, nil
-	}
-
 	out := topProjection(n)
 	for i := 0; err == nil && i < len(columns); i++ {
-		out.Exprs[columns[i]], err = warnIfZero(out.Exprs[columns[i]])
+		q := out.Exprs[columns[i]]
+		shown := expr.Rounded(q)
+		if wide {
+			shown = &expr.Cast{Operand: q, To: expr.WidenScale(shown.Type(), StoredScale)}
+		}
+		out.Exprs[columns[i]], err = warnIfZero(q, shown)
 	}
 	return out, err
 }
 
-func warnIfZero(q expr.Expr) (expr.Expr, error) {
+func warnIfZero(q, shown expr.Expr) (expr.Expr, error) {
 	zero := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 0)}
-	shownAsZero, err := expr.NewCall("=", expr.Rounded(q), zero)
+	shownAsZero, err := expr.NewCall("=", shown, zero)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +117,7 @@ func warnIfZero(q expr.Expr) (expr.Expr, error) {
 		return nil, err
 	}
 	both := &expr.Logic{Op: expr.And, Operands: []expr.Expr{shownAsZero, notZero}}
-	return expr.NewCall(expr.WarnIf, q, both, &expr.Literal{Value: schema.TextValue(expr.CodeShownAsZero)})
+	return expr.NewCall(expr.WarnIf, shown, both, &expr.Literal{Value: schema.TextValue(expr.CodeShownAsZero)})
 }
 
 // topProjection returns a projection with the columns of n, for the caller to modify.

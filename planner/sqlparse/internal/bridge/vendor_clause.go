@@ -1,5 +1,7 @@
 package bridge
 
+import "github.com/assaydb/assay/planner/sqlparse/internal/lex"
+
 // visitVendorWord handles a vendor clause or FINAL after an operand.
 func (r *rewriter) visitVendorWord(i int, w string) (ok bool, err error) {
 	sc := r.cur.top()
@@ -7,8 +9,11 @@ func (r *rewriter) visitVendorWord(i int, w string) (ok bool, err error) {
 	case w == "FINAL" && sc.clause == "FROM":
 		return r.dropFinal(i), nil
 	case (w == "ISNULL" || w == "NOTNULL") && sc.clause == "SELECT":
-		r.src.WarnOnce(r.src.Tokens[i].Pos(), "keyword-as-alias",
-			w+" is an alias here, as in MySQL; write IS [NOT] NULL for a test")
+		at := r.src.Tokens[i].Pos()
+		r.src.Warnings = append(r.src.Warnings, lex.Warning{
+			Code: "keyword-as-alias", Message: w + " is an alias here, as in MySQL; write IS [NOT] NULL for a test",
+			Pos: at, Fix: lex.Fix{Pos: at, Text: map[string]string{"ISNULL": "IS NULL", "NOTNULL": "IS NOT NULL"}[w]},
+		})
 		return false, nil
 	case !r.cur.startsVendorClause(i):
 		return false, nil

@@ -31,7 +31,7 @@ type Source struct {
 // WarnOnce adds a warning unless the same message is already present.
 func (s *Source) WarnOnce(p Pos, code, message string) {
 	if !slices.ContainsFunc(s.Warnings, func(w Warning) bool { return w.Message == message }) {
-		s.Warnings = append(s.Warnings, Warning{code, message, p})
+		s.Warnings = append(s.Warnings, Warning{Code: code, Message: message, Pos: p})
 	}
 }
 
@@ -66,6 +66,13 @@ type Options struct {
 type Warning struct {
 	Code, Message string
 	Pos           Pos
+	Fix           Fix // its position is unknown if there is none
+}
+
+// Fix is the text that its author probably meant in place of a part of a statement.
+type Fix struct {
+	Pos
+	Text string
 }
 
 // RawAt returns token i as written, or "" past the end.

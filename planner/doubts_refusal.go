@@ -25,7 +25,8 @@ const (
 var strictCodes = []string{doubt.MixedUnits, doubt.Limits, doubt.Words}
 
 // acceptableCodes are those of all warnings that can be errors.
-var acceptableCodes = append(slices.Clip(strictCodes), doubt.Unmapped, codeNotCopied, codeStudyNotChosen)
+var acceptableCodes = slices.Concat(
+	strictCodes, []string{doubt.Unmapped, codeNotCopied, codeStudyNotChosen}, mistakeCodes)
 
 // AcceptAll is the Request.Accept of a caller that judges the doubts by itself.
 var AcceptAll = strings.Join(acceptableCodes, ",")

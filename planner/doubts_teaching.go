@@ -20,8 +20,6 @@ const (
 	maxFindings = 8
 	// maxTallied bounds the pairs of test and unit that a refusal chooses from.
 	maxTallied = 50_000
-	// maxCorrectedBytes is the length of the longest statement that gets a corrected one.
-	maxCorrectedBytes = 16 << 10
 )
 
 // Doubts is the cause of the error doubtful-answer, for a client that offers its own ways out.
@@ -122,7 +120,7 @@ func (s *execution) withCorrection(err error, q sqlparse.Query) error {
 	d, ok := errors.AsType[*Doubts](err)
 	isWholeText := s.footprint.Kind == "select" && s.executing == nil && len(s.req.Filters) == 0
 	hasRunRounds := s.meter.earlier != Estimate{} // a proposal would repeat the recursion
-	if !ok || !s.teaches() || !isWholeText || hasRunRounds || len(s.req.SQL) > maxCorrectedBytes {
+	if !ok || !s.teaches() || !isWholeText || hasRunRounds || !mayRepeat(s.req.SQL) {
 		return err
 	}
 

@@ -22,6 +22,7 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	defer func(was execution) {
 		s.ctx, s.req, s.env = was.ctx, was.req, was.env
 		s.session, s.overridden, s.needs = was.session, was.overridden, was.needs
+		s.mistakes = was.mistakes
 	}(*s)
 
 	req := *s.req
@@ -37,10 +38,14 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 		s.ctx = expr.WithWarnings(s.ctx, s.env.Warnings)
 	}
 	s.req, s.overridden = &req, nil
+	s.mistakes = nil // their positions refer to another text
 
 	collation := schema.TextValue(sqlparse.CollationOf(def.Query))
 	s.session = &sessions.State{Settings: map[string]schema.Value{bind.CollationSetting: collation}}
-	return s.withRightsOf(saved.ObjectOf(caller.Policy(), t), fn)
+	if err = s.withRightsOf(saved.ObjectOf(caller.Policy(), t), fn); !actsForOwner(caller, t) {
+		return withoutMistakeDetails(err)
+	}
+	return err
 }
 
 // withRightsOf runs fn with the rights of an object's owner.

@@ -34,6 +34,7 @@ func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.names.collations, st.storedFunctions = &st.totals.collations, &storedBinder{st, cat}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement(), st.totals.markVolatile)
 	st.functions.SystemZone = st.session.settings[system.SystemTimeZone].S
+	st.functions.AsMySQL = st.totals.isPolicy
 	st.names.functions, st.names.passedOn = st.functions, st.passedOn
 	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
 

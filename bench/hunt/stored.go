@@ -26,7 +26,7 @@ func storings() []storing {
 		{"created", "TABLE", []string{"CREATE TABLE created AS QUERY"}},
 		{"inserted", "TABLE", []string{"CREATE TABLE inserted LIKE created", "INSERT INTO inserted QUERY"}},
 		{"temporarily", "TEMPORARY TABLE", []string{"CREATE TEMPORARY TABLE temporarily AS QUERY"}},
-		{"summarized", "MATERIALIZED VIEW", []string{"CREATE MATERIALIZED VIEW summarized AS QUERY"}},
+		{"summarized", "MATERIALIZED VIEW", []string{"CREATE SNAPSHOT VIEW summarized AS QUERY"}},
 	}
 }
 

@@ -124,7 +124,7 @@ func (st *statement) checkUses(n logical.Node, output reported.Use) (_ logical.N
 	}
 
 	if warns := st.companions.mayHold != nil; warns && len(st.totals.units) > 0 {
-		plain := reported.Strip(n)
+		plain := reported.StripValues(n)
 		leaves := output != reported.Deferred && !st.totals.keepsUnits
 		st.raise(units.Check(plain, leaves, st.totals.units, st.companions))
 		if st.onDoubt != nil { // nearly every query could leave some out

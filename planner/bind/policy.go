@@ -42,7 +42,7 @@ func (a Access) Whole() bool {
 	return a.Visible && a.Refusal == nil && a.RowFilter == nil && len(a.Hidden)+len(a.Masks) == 0
 }
 
-// withMasksOnNumbers keeps the statement from reading signs in the conditions of masks, which are those of row policies.
+// withMasksOnNumbers keeps the statement from reading signs in the conditions of masks, which row policies give.
 func (a Access) withMasksOnNumbers(t *schema.Table) Access {
 	if !slices.ContainsFunc(t.Columns, t.IsCompanion) {
 		return a

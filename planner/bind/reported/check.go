@@ -217,7 +217,8 @@ func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {
 	for i, call := range n.Calls {
 		known := len(c.findings)
 		column := n.FirstCallColumn() + i
-		out[column] = c.visitCall(place{node: n, in: in, call: &n.Calls[i], column: 1 + column}, call.Spec.Name, call.Args)
+		at := place{node: n, in: in, call: &n.Calls[i], column: 1 + column}
+		out[column] = c.visitCall(at, call.Spec.Name, call.Args)
 		if isPercentile(call.Spec.Name) {
 			c.findings = append(c.findings[:known], slices.DeleteFunc(c.findings[known:], isSigned)...)
 		}

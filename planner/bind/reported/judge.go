@@ -52,7 +52,8 @@ func (j judge) test(findings, ranked, unshown []finding) doubt.Test {
 	}
 	if !early || sites.Always() {
 		if onlyDigitsCount {
-			sites = doubt.AllOf(doubt.Deferred(func() doubt.Test { return doubt.Each(follow(hasDigit), doubt.Any) }), sites)
+			inRows := doubt.Deferred(func() doubt.Test { return doubt.Each(follow(hasDigit), doubt.Any) })
+			sites = doubt.AllOf(inRows, sites)
 		}
 		sites = doubt.AllOf(doubt.Each(ways, doubt.Any), sites)
 	}

@@ -58,19 +58,31 @@ func Strip(n logical.Node) logical.Node {
 	return logical.BottomUp(n, func(n logical.Node) logical.Node { return mapExprs(n, StripExpr) })
 }
 
+// StripValues is Strip, but leaves each comparison that reads signs as one. Lowering it repeats its operands, and the
+// check of units would examine each copy.
+func StripValues(n logical.Node) logical.Node {
+	strip := func(e expr.Expr) expr.Expr { return expr.Rewrite(e, withoutMarker) }
+	return logical.BottomUp(n, func(n logical.Node) logical.Node { return mapExprs(n, strip) })
+}
+
 // StripExpr removes the markers from an expression whose input has no companions, or that is already resolved.
 func StripExpr(e expr.Expr) expr.Expr {
 	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
-		switch {
-		case isCall(x, wholeMarker, numberMarker, bareMarker):
-			return x.Args()[0]
-		case isCall(x, signedMarker):
+		if isCall(x, signedMarker) {
 			return lowerSigned(x)
-		case isCall(x, companionMarker):
-			return nullText()
 		}
-		return x
+		return withoutMarker(x)
 	})
+}
+
+func withoutMarker(e expr.Expr) expr.Expr {
+	switch {
+	case isCall(e, wholeMarker, numberMarker, bareMarker):
+		return e.Args()[0]
+	case isCall(e, companionMarker):
+		return nullText()
+	}
+	return e
 }
 
 // mapExprs returns a copy of n with f applied to each of logical.Expressions(n).

@@ -45,7 +45,8 @@ func (j judge) crossesCut(r *relevance, top logical.Sort, value expr.Expr) doubt
 		return anyOf([]expr.Expr{p.isLimit(direction, sign), p.isUnbounded(sign)})
 	}
 	numbers := p.aggregate("count", value, nil)
-	mayEnter, mayLeave := p.aggregate("count", value, mayMove(toward)), p.aggregate("count", value, mayMove(opposite(toward)))
+	mayEnter := p.aggregate("count", value, mayMove(toward))
+	mayLeave := p.aggregate("count", value, mayMove(opposite(toward)))
 
 	// The probe has these counts of the top rows, and then of all rows.
 	within, all := p.groups, p.groups

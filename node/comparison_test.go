@@ -110,3 +110,21 @@ func TestRollupsReadTheSign(t *testing.T) {
 		}
 	}
 }
+
+func TestSignsCanBeAppended(t *testing.T) {
+	s := openQuietSite(t, nil).withLimits()
+	for sql, want := range map[string][2]string{
+		"SELECT v * 2 AS w, id FROM r WHERE id IN (1, 2)": {"10,1 | 10,2", "10,1,< | 10,2,NULL"},
+		"SELECT ARG_MAX(v, id) AS last FROM r":            {"60", "60,>"},
+		"SELECT v FROM r ORDER BY id LIMIT 1":             {"5", "5,<"},
+		"SELECT v, v__comparator FROM r WHERE id = 1":     {"5,<", "5,<"},
+		"SELECT v, id AS v FROM r WHERE id = 1":           {"5,1", "5,1"},
+		"SELECT DISTINCT v FROM r WHERE id IN (1, 2)":     {"5", "5"},
+	} {
+		for i, suffix := range []string{"", "__sign"} { // the second must not get the first one's cached answer
+			if got, err := s.try(planner.Request{SQL: sql, SignSuffix: suffix}); err != nil || got.rows != want[i] {
+				t.Errorf("%s with %q: got %s, %v, want %s", sql, suffix, got.rows, err, want[i])
+			}
+		}
+	}
+}

@@ -38,7 +38,7 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 		b = appendParameter(appendText(append(b, ':'), name), s.req.Params[name])
 	}
 
-	b = s.req.appendFilters(b)
+	b = appendText(s.req.appendFilters(b), s.req.SignSuffix)
 
 	for _, name := range s.temporaryTables().Names() { // they shadow stored tables; a query that reads one is not kept
 		b = appendText(append(b, '#'), name)

@@ -40,6 +40,9 @@ func (s *execution) planQuery(q sqlparse.Query) (_ *physical.Plan, err error) {
 // belongs here, because a cached result goes through it again once the catalog has changed.
 func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, error) {
 	b.Filters = s.req.boundFilters()
+	if s.footprint.Kind != "explain" {
+		b.SignSuffix = s.req.SignSuffix
+	}
 	tree, err := b.Bind(q)
 	s.footprint.origins, s.footprint.named = b.Origins, b.Named
 	s.warn(b.Warnings)

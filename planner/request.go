@@ -48,6 +48,9 @@ type Request struct {
 	// Deferred postpones the queue, the budget's reservation and the run until the first Next, for a caller that may
 	// have the rows of this Result.Version already.
 	Deferred bool
+	// SignSuffix, unless empty, adds a column for the sign of each selected number that may be a limit such as <5.
+	// It has the number's name and this suffix.
+	SignSuffix string
 	// AnsiQuotes makes "x" a name, as in standard SQL. Otherwise the session's sql_mode decides, and the default is a
 	// string.
 	AnsiQuotes     bool

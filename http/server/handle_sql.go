@@ -83,6 +83,9 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if format == encode.Table { // a person reads it, and would take 0.5 for a measurement
+		req.SignSuffix = encode.SignSuffix
+	}
 
 	// These headers are about the rows of an answer, and could not stop a statement that changes something.
 	for _, name := range []string{"Range", "If-Range", "If-None-Match"} {

@@ -58,6 +58,8 @@ type Binder struct {
 
 	// Filters restrict the tables of the query that Bind is given. Each must have a condition.
 	Filters []*Filter
+	// SignSuffix, unless empty, makes Bind add the signs of the selected numbers. See reported.AppendSigns.
+	SignSuffix string
 	// Named is set by Bind. It lists the tables and views that the query reads with the principal's own rights, and
 	// system tables as assay.NAME.
 	Named []string
@@ -74,7 +76,7 @@ func (b *Binder) Bind(q sqlparse.Query) (_ logical.Node, err error) {
 	defer b.Env.Budget().Begin().End(&err)
 	st := b.begin()
 	st.outermost = q
-	n, err := st.bindResult(q)
+	n, err := st.bindResult(q, b.SignSuffix)
 	if err == nil {
 		n, err = quotient.WarnOfZeros(n)
 	}
@@ -89,7 +91,7 @@ func (b *Binder) Bind(q sqlparse.Query) (_ logical.Node, err error) {
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
 func (b *Binder) BindForVariables(q sqlparse.Query) (_ logical.Node, err error) {
 	defer b.Env.Budget().Begin().End(&err)
-	n, err := b.begin().bindResult(q)
+	n, err := b.begin().bindResult(q, "")
 	if err != nil {
 		return nil, err
 	}

@@ -53,12 +53,18 @@ func bindViewQuery(st *statement, cat *catalog, q sqlparse.Query) (logical.Node,
 }
 
 // bindResult binds a query whose rows go to the client. The caller must lower its quotients.
-func (b *queryBinder) bindResult(q sqlparse.Query) (logical.Node, error) {
+func (b *queryBinder) bindResult(q sqlparse.Query, signSuffix string) (logical.Node, error) {
 	n, err := b.bindUnrounded(q)
 	if err != nil {
 		return nil, err
 	}
-	return b.resolveCompanions(n, reported.Returned)
+	if n, err = b.checkUses(n, reported.Returned); err != nil {
+		return nil, err
+	}
+	if signSuffix != "" && b.totals.companions { // after the checks, so that every client gets the same verdict
+		n = reported.AppendSigns(n, signSuffix, presentSigns{b.companions})
+	}
+	return b.alignCompanions(n)
 }
 
 // bindUnrounded binds a top-level query. The caller must resolve its companions and lower its quotients.

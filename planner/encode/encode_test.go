@@ -291,3 +291,20 @@ func TestArrowOfSlicedVector(t *testing.T) {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
+
+func TestTableShowsASignWithItsNumber(t *testing.T) {
+	fields := []batch.Field{{Name: "value", Type: schema.TypeInt64}, {Name: "value__sign", Type: schema.TypeVarchar}}
+	values, signs := batch.NewBuilder(schema.TypeInt64, 3), batch.NewBuilder(schema.TypeVarchar, 3)
+	for range 3 {
+		values.Int64(5)
+	}
+	signs.Text("<")
+	signs.Text("=")
+	signs.Null()
+
+	b := &batch.Batch{Len: 3, Cols: []*batch.Vector{values.Finish(), signs.Finish()}}
+	const want = " value\n-------\n    <5\n     5\n     5\n(3 rows)\n"
+	if got := write(t, encode.Table, encode.Options{}, fields, b); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}

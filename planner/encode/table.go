@@ -20,7 +20,8 @@ const (
 // tableWriter writes human-readable text with aligned columns, right-justified numbers and escaped control characters.
 type tableWriter struct {
 	sink
-	fields    []batch.Field
+	columns   []tableColumn
+	fields    []batch.Field // of the columns
 	widths    []int
 	sample    [][]string
 	bytes     int // size of sample
@@ -29,18 +30,19 @@ type tableWriter struct {
 }
 
 func newTable(w io.Writer, fields []batch.Field, footnotes bool) *tableWriter {
-	t := &tableWriter{sink: sink{w: w}, fields: fields, widths: make([]int, len(fields)), footnotes: footnotes}
-	for i, f := range fields {
-		t.widths[i] = text.StringWidth(printable(f.Name))
+	t := &tableWriter{sink: sink{w: w}, columns: tableColumns(fields), footnotes: footnotes}
+	for _, c := range t.columns {
+		f := fields[c.value]
+		t.fields, t.widths = append(t.fields, f), append(t.widths, text.StringWidth(printable(f.Name)))
 	}
 	return t
 }
 
 func (t *tableWriter) Batch(b *batch.Batch) error {
 	return t.rows(b, func(row int) {
-		cells := make([]string, len(b.Cols))
-		for i, v := range b.Cols {
-			cells[i] = cellText(v, row)
+		cells := make([]string, len(t.columns))
+		for i, c := range t.columns {
+			cells[i] = c.text(b, row)
 		}
 		if t.streaming {
 			t.line(cells)

@@ -21,6 +21,7 @@
 //	unused.go     the columns that a statement never reads
 //	word.go       the words that can make a figure wrong
 //	common.go     the parts that a probe computes once
+//	shown.go      AppendSigns, for a client that shows a number with its sign
 //	label.go      Labels, which follows the unit of a value in the same way
 //	dropped.go    probes for the signs and words that a write would lose
 //

@@ -71,6 +71,8 @@ func TestStoredCellsOnlyWarn(t *testing.T) {
 	s.expect("SELECT value FROM labs WHERE test = 'GLU'", "5.0 | 90.0", "mixed-units")
 	s.expect("SELECT value FROM labs WHERE test = 'CRP' AND value < 9", "3.0 | 5.0", "limits-as-values")
 	s.expect("SELECT value FROM labs WHERE test = 'PROT'", "1.0 | NULL", "words-as-null")
+	s.expect("SELECT COUNT_IF(value < 0), COUNT_IF(0 <= value) FROM labs WHERE test = 'CRP'", "0,2", "")
+	s.refuses("SELECT COUNT_IF(value > 0) FROM labs WHERE test = 'CRP'", "doubtful-answer")
 	s.refuses("SELECT id / value FROM labs WHERE test = 'CRP'", "doubtful-answer")
 
 	s.sql("CREATE TABLE plain (test TEXT, value INT, unit TEXT)", "INSERT INTO plain VALUES ('A', 1, 'g'), ('A', 3, 'kg')")

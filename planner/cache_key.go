@@ -27,10 +27,10 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 	b := appendText(make([]byte, 0, 512+len(s.req.SQL)), s.req.SQL)
 	b = appendText(appendText(appendText(b, s.req.Zone), s.req.systemZone), s.req.CurrentDatabase())
 	b = fmt.Appendf(b, "%v %d %d %t", s.options, s.req.At, s.req.AtTime.UnixMicro(), s.guard.ReadsPast())
-	b = fmt.Appendf(b, "%#v %t %q", s.principal, s.req.CompleteOnly, s.req.Accept)
+	b = fmt.Appendf(b, "%#v %t", s.principal, s.req.CompleteOnly)
 	// These hide rows without changing a table: the codes that count as one hospital, and the erased controls of pairs.
 	b = fmt.Appendf(b, " %d %d", sources.Version(s.snap), erasure.ChangedAt(s.snap))
-	b = fmt.Append(b, s.refusedMistakes()) // they decide which probes run, and how many decimals a quotient gets
+	b = fmt.Append(b, s.acceptedCodes()) // they decide which probes run, and how many decimals a quotient gets
 	if s.req.Caller != nil {
 		b = fmt.Appendf(b, " for %q", s.req.Caller.Owner())
 	}
@@ -39,7 +39,7 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 		b = appendParameter(appendText(append(b, ':'), name), s.req.Params[name])
 	}
 
-	b = s.req.appendFilters(b)
+	b = appendText(s.req.appendFilters(b), s.req.SignSuffix)
 
 	for _, name := range s.temporaryTables().Names() { // they shadow stored tables; a query that reads one is not kept
 		b = appendText(append(b, '#'), name)

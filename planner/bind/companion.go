@@ -133,7 +133,7 @@ func (st *statement) checkUses(n logical.Node, output reported.Use) (_ logical.N
 	}
 
 	if warns := st.companions.mayHold != nil; warns && len(st.totals.units) > 0 {
-		plain := reported.Strip(n)
+		plain := reported.StripValues(n)
 		ofUnits := output
 		if st.totals.keepsUnits {
 			ofUnits = reported.Deferred

@@ -306,13 +306,18 @@ func (r *relevance) isOpen(comparison expr.Expr, operands []signed, side int) ex
 		below, above = compare(">=", value, signed{number: least}), compare("<=", value, signed{number: greatest})
 	case *expr.Call:
 		holds := compare(e.Name, operands[0], operands[1])
+
+		// A result below a positive limit is not negative, so <5 is within a range that begins at 0.
+		zero, least := r.check(expr.NewCast(literal.Text("0"), value.number.Type(), false)), slices.Clone(operands)
+		least[side] = signed{number: zero}
+		atZero, mayBeNegative := compare(e.Name, least[0], least[1]), predicate("<=", value.number, zero)
 		switch greater := e.Name[0] == '>'; {
 		case isCall(e, "=", "<>", "<=>"):
 			below, above = compare(">=", value, operands[1-side]), compare("<=", value, operands[1-side])
 		case greater == (side == 0): // great values pass
-			below, above = holds, not(holds)
+			below, above = logical.And(holds, anyOf([]expr.Expr{not(atZero), mayBeNegative})), not(holds)
 		default:
-			below, above = not(holds), holds
+			below, above = logical.And(not(holds), anyOf([]expr.Expr{atZero, mayBeNegative})), holds
 		}
 	}
 	return r.bySign(sign, below, above, r.isSet(sign))

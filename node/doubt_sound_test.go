@@ -122,6 +122,6 @@ func TestPseudonymsWarnOnlyBesideClearText(t *testing.T) {
 		"SELECT COUNT(*) FROM (SELECT patient AS p FROM labs GROUP BY 1) x WHERE p NOT IN ('P1', 'P2')",
 	} {
 		ana.refuses(sql, "not-a-pseudonym")
-		s.sql(sql)
+		s.sql("SET STATEMENT assay_accept = 'not-a-number' FOR " + sql)
 	}
 }

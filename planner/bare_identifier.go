@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -31,18 +32,16 @@ func (s *execution) doubtBareNumbers(b *bind.Binder, tree logical.Node) {
 		detail := fmt.Sprintf("%s by %q takes patients of different sources for one, because each source of %s has "+
 			"its own numbers", use.Verb, column, t.Name)
 		hint := "use " + schema.VirtualSubject + " instead"
-		warning := Warning{Code: codeBareIdentifier, Message: detail + "; " + hint}
 
-		switch probe := tracer.MergeProbe(use, s.showsSource); {
-		case probe == nil: // the outcome must not depend on what is hidden
-			s.warnOnce(warning)
-		case refuses && b.OnRefusal != nil:
+		// Who accepts the mistake pays for no probe. Without one, the outcome depends on nothing that is hidden.
+		probe := tracer.MergeProbe(use, s.showsSource)
+		if !refuses || probe == nil {
+			s.warnOnce(Warning{Code: codeBareIdentifier, Message: detail + "; " + hint})
+		} else if b.OnRefusal != nil {
 			if refusals[detail] == nil {
 				refusals[detail] = mistakeError(codeBareIdentifier, detail, hint, s.withSubjectFor(column))
 			}
-			b.OnRefusal(doubt.Doubt{Code: codeBareIdentifier, Refusal: refusals[detail], Test: doubt.Finds(probe)})
-		case !refuses && b.OnDoubt != nil:
-			b.OnDoubt(doubt.Doubt{Code: warning.Code, Message: warning.Message, Test: doubt.Finds(probe)})
+			b.OnRefusal(doubt.Doubt{Refusal: refusals[detail], Test: doubt.Finds(probe)})
 		}
 	}
 }
@@ -68,11 +67,14 @@ func (s *execution) bareUses(tracer *lineage.Tracer, tree logical.Node) []lineag
 	return nil
 }
 
-// showsSource reports whether the caller may read which source each patient of a table belongs to.
+// showsSource reports whether _subject, in clear or as a pseudonym, tells the caller all patients of a table apart.
 func (s *execution) showsSource(t *schema.Table) bool {
-	a := s.guard.Access(t)
-	isClosed := func(id uint32) bool { return a.Hidden[id] || a.Masks[id] != nil }
-	return a.Visible && a.Subject != nil && !isClosed(schema.VirtualSourceID) && !isClosed(t.Subject.SourceColumn)
+	key := s.guard.Access(t).Subject
+	if choice, ok := key.(*expr.Case); ok { // the caller's roles show it in different forms, or only in some rows
+		key = choice.Else
+	}
+	_, isNull := key.(*expr.Literal)
+	return key != nil && !isNull
 }
 
 var (

@@ -19,6 +19,9 @@ var mistakeCodes = []string{
 	"quoted-column", expr.CodeShownAsZero, "text-pattern",
 }
 
+// AllMistakes returns the Request.Accept under which every mistake is a warning, for a comparison with other engines.
+func AllMistakes() string { return strings.Join(mistakeCodes, ",") }
+
 // mysqlWrongArguments is the error number of a mistake for which MySQL has none.
 const mysqlWrongArguments = 1210
 

@@ -15,7 +15,7 @@ func TestAnsiQuotes(t *testing.T) {
 		ansi bool
 		want string
 	}{
-		{`SELECT "hospital" FROM results LIMIT 1`, false, "hospital"},
+		{`SELECT "a word" FROM results LIMIT 1`, false, "a word"},
 		{`SELECT "hospital" FROM results LIMIT 1`, true, "H1"},
 		{`CREATE VIEW wards AS SELECT MIN("hospital") AS "the first", '"x"' AS b FROM "results"`, true, ""},
 		{"SELECT * FROM wards", false, `H1|"x"`},

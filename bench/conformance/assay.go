@@ -30,7 +30,8 @@ type Assay struct {
 	Node  *node.Node
 	Debug planner.Debug // planner switches, which must not affect results
 
-	// Accept is planner.Request.Accept for the requests that have none. At first it lists what MySQL computes.
+	// Accept is planner.Request.Accept for the requests that have none. At first it has all mistakes, which
+	// the oracles compute too.
 	Accept string
 
 	engine  *planner.Engine
@@ -39,10 +40,6 @@ type Assay struct {
 	loads   int                 // deliveries, and hence segments, per table
 	closed  bool
 }
-
-// asMySQL accepts the SQL that MySQL computes and Assay refuses as a mistake, so that their results can be compared.
-const asMySQL = "caret-is-xor,compared-as-text,date-as-number,date-pattern,digits-lost,hex-as-text,keyword-as-alias," +
-	"may-cut,may-round,not-a-date,not-a-number,quoted-column,shown-as-zero,text-pattern"
 
 // StartAssay opens a node on dir. flags are assay serve flags without the dashes.
 func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assay, error) {
@@ -59,7 +56,7 @@ func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assa
 	if err != nil {
 		return nil, err
 	}
-	return &Assay{Node: n, engine: n.Engine(), loads: 1, Accept: asMySQL}, nil
+	return &Assay{Node: n, engine: n.Engine(), loads: 1, Accept: planner.AllMistakes()}, nil
 }
 
 // Spread simulates a cluster over loopback HTTP. Each table gets one segment per node, each with the given number of

@@ -56,7 +56,7 @@ func (a *assay) restart(ctx context.Context) error {
 }
 
 func (a *assay) run(ctx context.Context, sql string) error {
-	res, err := a.node.Engine().Query(ctx, &planner.Request{SQL: sql})
+	res, err := a.node.Engine().Query(ctx, &planner.Request{SQL: sql, Accept: planner.AllMistakes()})
 	if err != nil {
 		return fmt.Errorf("%s: %w", sql, err)
 	}
@@ -189,7 +189,7 @@ func (a *assay) execute(ctx context.Context, q query, v Variant) (*result, error
 }
 
 func fetch(ctx context.Context, e *planner.Engine, q query, debug planner.Debug) (*result, error) {
-	res, err := e.Query(ctx, &planner.Request{SQL: q.sql(), Zone: q.zone(), Debug: debug})
+	res, err := e.Query(ctx, &planner.Request{SQL: q.sql(), Zone: q.zone(), Debug: debug, Accept: planner.AllMistakes()})
 	if err != nil {
 		return nil, err
 	}

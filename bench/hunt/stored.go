@@ -38,7 +38,8 @@ type storer struct {
 }
 
 func (s *storer) run(ctx context.Context, sql string) (*result, error) {
-	res, err := s.engine.Query(ctx, &planner.Request{SQL: sql, Zone: s.zone, Connection: s.connection})
+	req := &planner.Request{SQL: sql, Zone: s.zone, Connection: s.connection, Accept: planner.AllMistakes()}
+	res, err := s.engine.Query(ctx, req)
 	if err != nil {
 		return nil, fmt.Errorf("%.200s: %w", sql, err)
 	}

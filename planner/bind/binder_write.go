@@ -71,6 +71,16 @@ func (b *Binder) BindNew(
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// A quotient is rounded to a declared type here, where it is still known to be one.
+	for _, c := range quotient.UnroundedColumns(rows) {
+		kept, _ := exact.(*logical.Project)
+		if declared := d.Table.Columns[d.Columns[c]].Type; declared.IsExact() && declared != kept.Exprs[c].Type() {
+			if kept.Exprs[c], err = expr.NewCast(kept.Exprs[c], declared, false); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
 	return st.withCompanions(exact, d)
 }
 

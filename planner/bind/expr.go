@@ -165,6 +165,9 @@ func (b *exprBinder) bindNot(c clause, e *sqlparse.Not) (expr.Expr, error) {
 			if err != nil {
 				return nil, err
 			}
+			if call.Name == "is null" {
+				b.functions.AllowInvalidDates(args)
+			}
 			return expr.NewCall("is not "+call.Name[len("is "):], args...)
 		}
 	}

@@ -51,10 +51,10 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 			"write a DIV b for a whole number, or 1.0 * a / b")
 	case e.Name == "^":
 		b.warnOfCaret(e)
-	case e.Name == "is null" || e.Name == "is not null":
-		b.allowInvalidDates(args)
+	case e.Name == "is null":
+		b.AllowInvalidDates(args)
 	case (e.Name == "coalesce" || e.Name == "ifnull") && len(args) > 0:
-		b.allowInvalidDates(args[:len(args)-1])
+		b.AllowInvalidDates(args[:len(args)-1])
 	case e.Name == "try" && len(args) == 1: // folding is bottom-up and would not see the TRY
 		args[0] = expr.Fold(args[0], b.env.InTry())
 	}
@@ -70,27 +70,29 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 	return expr.AdjustQuotientScale(out, b.divIncrement), nil
 }
 
-// allowInvalidDates takes operands whose NULL the statement expects, as in COALESCE(STR_TO_DATE(x, a), STR_TO_DATE(x,
+// AllowInvalidDates takes operands whose NULL the statement expects, as in COALESCE(STR_TO_DATE(x, a), STR_TO_DATE(x,
 // b)). A text that they cannot read as a date is no mistake.
-func (b *Binder) allowInvalidDates(operands []expr.Expr) {
+func (b *Binder) AllowInvalidDates(operands []expr.Expr) {
+	if b.AsMySQL {
+		return
+	}
 	for i, e := range operands {
-		if b.AsMySQL || !parsesDate(e) {
-			continue
-		}
-		if tried, err := expr.NewCall("try", expr.Fold(e, b.env.InTry())); err == nil {
-			operands[i] = tried
+		switch e := e.(type) {
+		case *expr.Cast: // such as DATE(x)
+			if e.Warn && e.To.IsTemporal() {
+				quiet := *e
+				quiet.Warn = false
+				operands[i] = &quiet
+			}
+		case *expr.Call:
+			if e.Name != "str_to_date" {
+				continue
+			}
+			if tried, err := expr.NewCall("try", expr.Fold(e, b.env.InTry())); err == nil {
+				operands[i] = tried
+			}
 		}
 	}
-}
-
-func parsesDate(e expr.Expr) bool {
-	switch e := e.(type) {
-	case *expr.Cast:
-		return e.To.IsTemporal() && (e.Operand.Type().IsText() || parsesDate(e.Operand))
-	case *expr.Call:
-		return e.Name == "str_to_date" || e.Name == "date" && parsesDate(e.Operands[0])
-	}
-	return false
 }
 
 // resolveCall picks the rewrite, macro or built-in for a call and checks its arguments for likely mistakes.

@@ -214,8 +214,8 @@ func TestPatientsOfTwoHospitalsAreNotMerged(t *testing.T) {
 
 	// A hidden row refuses nothing, and a later file does, although the answer is cached.
 	s.sql("CREATE USER adam", "GRANT administrator TO adam", "CREATE USER rita")
-	s.as("adam").sql("GRANT SELECT (patient, test, value) ON labs TO rita",
-		"CREATE ROW POLICY low ON labs TO rita USING (value < 9)")
+	s.as("adam").sql("GRANT steward TO rita",
+		"CREATE ROW POLICY low ON labs AS RESTRICTIVE TO rita USING (value < 9)")
 	s.as("rita").expect("SELECT COUNT(DISTINCT patient) FROM labs", "3", "")
 	s.deliver("labs", "H2", "2025-02", labColumns+"P2,K,3\n")
 	s.as("rita").refuses("SELECT COUNT(DISTINCT patient) FROM labs", code)

@@ -10,7 +10,8 @@ import (
 
 func (s site) withVisits() site {
 	s.sql("CREATE TABLE visits (id INT, kg DECIMAL(5,1), cm INT, result TEXT, seen TEXT, born DATE, na INT)",
-		"ALTER TABLE visits SET SUBJECT NONE", "INSERT INTO visits VALUES (1, 81, 180, '9', '2025-01-31', '1980-02-03', 140), "+
+		"ALTER TABLE visits SET SUBJECT NONE",
+		"INSERT INTO visits VALUES (1, 81, 180, '9', '2025-01-31', '1980-02-03', 140), "+
 			"(2, 64, 160, 'positive', '31.01.2025', '1990-04-05', 135)")
 	return s
 }
@@ -75,15 +76,17 @@ func TestMistakesAreRefusedUnlessAccepted(t *testing.T) {
 		"hex-as-text":      "SELECT X'37' + id FROM visits",
 		"keyword-as-alias": "SELECT kg ISNULL FROM visits",
 		"may-cut":          "SELECT CAST(cm AS CHAR(2)) FROM visits",
-		"may-round":        "WITH RECURSIVE r (x) AS (SELECT 100 UNION ALL SELECT x / 3 FROM r WHERE x > 5) SELECT x FROM r",
-		"not-a-date":       "SELECT DATE(seen) FROM visits",
-		"not-a-number":     "SELECT COUNT(*) FROM visits WHERE result > 5",
-		"quoted-column":    `SELECT id FROM visits WHERE "result" = '9'`,
-		"text-pattern":     "SELECT id FROM visits WHERE result LIKE '[0-9]%'",
+		"may-round": "WITH RECURSIVE r (x) AS (SELECT 100 UNION ALL SELECT x / 3 FROM r WHERE x > 5) " +
+			"SELECT x FROM r",
+		"not-a-date":    "SELECT DATE(seen) FROM visits",
+		"not-a-number":  "SELECT COUNT(*) FROM visits WHERE result > 5",
+		"quoted-column": `SELECT id FROM visits WHERE "result" = '9'`,
+		"text-pattern":  "SELECT id FROM visits WHERE result LIKE '[0-9]%'",
 	} {
 		for range 2 { // an accepted answer in the cache must not reach others
 			s.refuses(sql, code)
-			if a, err := s.try(planner.Request{SQL: sql, Accept: code}); err != nil || !strings.Contains(a.warnings, code) {
+			a, err := s.try(planner.Request{SQL: sql, Accept: code})
+			if err != nil || !strings.Contains(a.warnings, code) {
 				t.Errorf("%s, accepted: %v, warnings %q", sql, err, a.warnings)
 			}
 		}

@@ -189,7 +189,8 @@ func (a *assay) execute(ctx context.Context, q query, v Variant) (*result, error
 }
 
 func fetch(ctx context.Context, e *planner.Engine, q query, debug planner.Debug) (*result, error) {
-	res, err := e.Query(ctx, &planner.Request{SQL: q.sql(), Zone: q.zone(), Debug: debug, Accept: planner.AllMistakes()})
+	req := &planner.Request{SQL: q.sql(), Zone: q.zone(), Debug: debug, Accept: planner.AllMistakes()}
+	res, err := e.Query(ctx, req)
 	if err != nil {
 		return nil, err
 	}

@@ -398,7 +398,7 @@ in the log or the job, without an HTTP status.
 	}
 
 	p.printf("\n## Warnings\n\nA statement or request with a warning has succeeded, but perhaps not as you meant.\n" +
-		"A [mistake in SQL](sql.md#mistakes-that-are-refused) is a warning only if you have accepted it, and else an error.\n")
+		"A [mistake in SQL](sql.md#mistakes-that-are-refused) is an error unless you accept it.\n")
 	p.table("code", "message")
 	for _, code := range slices.Sorted(maps.Keys(warnings)) {
 		p.row(codeSpan(code), messagesOf(warnings[code]))

@@ -65,7 +65,8 @@ type Binder struct {
 
 	// Mistakes are the codes of the warnings that also reach the reader of a granted view, without their details.
 	Mistakes []string
-	// WideQuotients makes Bind show divisions with quotient.StoredScale decimals. Bind sets ShowsDivision if there are any.
+	// WideQuotients makes Bind show divisions with quotient.StoredScale decimals. Bind sets ShowsDivision if there
+	// are any.
 	WideQuotients, ShowsDivision bool
 
 	Warnings []Warning // appended to by every call

@@ -26,8 +26,8 @@ func (r *resolver) warnQuotedName(c clause, l *sqlparse.Literal) {
 		for _, col := range c.scope.cols {
 			resembles := spells(l.Text, col.name) || len(letters) > maxAbbreviation && alphanumeric(col.name) == letters
 			if resembles && !col.hidden && !col.denied {
-				r.report.WarnWithFix(l.Pos, "quoted-column",
-					fmt.Sprintf("%q is a string here; for the column write `%s`", l.Text, col.name), nameFix(l, col.name))
+				message := fmt.Sprintf("%q is a string here; for the column write `%s`", l.Text, col.name)
+				r.report.WarnWithFix(l.Pos, "quoted-column", message, nameFix(l, col.name))
 				return
 			}
 		}

@@ -29,7 +29,8 @@ func (b *Binder) AddInterval(name string, x, count, unit expr.Expr) (expr.Expr, 
 	}
 	if days := map[string]int64{"day": 1, "week": 7}[unitName]; days != 0 {
 		// Whole days count on the calendar, as they do without a fraction, also across a change of the clocks.
-		return expand("x + INTERVAL TRUNCATE(n * k, 0) DAY + INTERVAL (n * k - TRUNCATE(n * k, 0)) * 86400 SECOND", days)
+		const whole = "TRUNCATE(n * k, 0)"
+		return expand("x + INTERVAL "+whole+" DAY + INTERVAL (n * k - "+whole+") * 86400 SECOND", days)
 	}
 	months := map[string]int64{"month": 1, "quarter": 3, "year": 12}[unitName]
 	if months == 0 {

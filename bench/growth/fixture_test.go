@@ -121,6 +121,7 @@ func (db database) send(ctx context.Context, req *planner.Request) (a answer) {
 		a.allocated = after.TotalAlloc - before.TotalAlloc
 	}()
 
+	req.Accept = planner.AllMistakes() // the constructs are about cost, and need not make sense
 	res, err := db.node.Engine().Query(ctx, req)
 	if err != nil {
 		return answer{err: err}

@@ -59,7 +59,10 @@ func TestCacheOutlastsUnrelatedChanges(t *testing.T) {
 		{recursiveSum, "INSERT INTO secrets VALUES ('y')", "hit"},
 		{recursiveSum, "UPDATE labs SET ward = 1 WHERE patient = 'Adler'", "miss"},
 		{recursiveSum, "INSERT INTO secrets VALUES ('z')", "hit"},
-		{"SELECT AVG(crp), SUM(patient + 0), NULL FROM labs", "INSERT INTO secrets VALUES ('w')", "hit"},
+		{
+			"SET STATEMENT assay_accept = 'not-a-number' FOR SELECT AVG(crp), SUM(patient + 0), NULL FROM labs",
+			"INSERT INTO secrets VALUES ('w')", "hit",
+		},
 		{"SELECT SUM(n) FROM stepped", "CREATE FUNCTION unrelated() RETURN 1", "hit"},
 		{"SELECT SUM(n) FROM stepped", "CREATE OR REPLACE FUNCTION step(x) RETURN x + 2", "miss"},
 		{"SELECT SUM(site = 'h1') FROM labs", "SET assay_collation = 'utf8mb4_general_ci'", "miss"},

@@ -82,7 +82,8 @@ func resultsPass(w workbench) {
 	const (
 		whole = `"SELECT id, note FROM $table"`
 		cut   = `"SELECT note, id * 23100000000000 FROM (SELECT * FROM $table ORDER BY id LIMIT 400000) t"`
-		warns = `"SELECT note, IF(id = 400000, note + 0, 0) FROM (SELECT * FROM $table ORDER BY id LIMIT 400000) t"`
+		warns = `"SET STATEMENT assay_accept = 'not-a-number' FOR ` +
+			`SELECT note, IF(id = 400000, note + 0, 0) FROM (SELECT * FROM $table ORDER BY id LIMIT 400000) t"`
 	)
 	for _, client := range []string{
 		curlWithToken + `"$ASSAY_URL/v1/sql?format=csv" -d `,

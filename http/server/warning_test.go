@@ -5,10 +5,13 @@ import (
 	"testing"
 )
 
+// acceptsText makes a warning of a text that is read as a number.
+const acceptsText = "SET STATEMENT assay_accept = 'not-a-number' FOR "
+
 func TestWarningsReachEveryFormat(t *testing.T) {
 	r := start(t, setup{})
 	r.load(t, "t", "id,result\n1,7\n2,hemolytic\n")
-	const sql = "SELECT id FROM t WHERE result > 5"
+	const sql = acceptsText + "SELECT id FROM t WHERE result > 5"
 	kept := r.send(t, "POST", "/v1/queries", sql).header.Get("Location")
 	eventually(t, "the result", func() bool { return strings.Contains(r.send(t, "GET", kept, "").body, "SUCCEEDED") })
 
@@ -35,7 +38,7 @@ func TestWarningsReachEveryFormat(t *testing.T) {
 func TestLateWarningIsATrailer(t *testing.T) {
 	r := start(t, setup{})
 	r.load(t, "t", numbers(100_000))
-	const sql = "SELECT s, IF(n = 100000, s + 0, 0) FROM (SELECT * FROM t ORDER BY n LIMIT 100000) sorted"
+	const sql = acceptsText + "SELECT s, IF(n = 100000, s + 0, 0) FROM (SELECT * FROM t ORDER BY n LIMIT 100000) sorted"
 	a := r.send(t, "POST", "/v1/sql?format=csv", sql)
 	if a.header.Get("Assay-Warning") != "" || len(a.trailer.Values("Assay-Warning")) != 1 {
 		t.Errorf("header %v, trailer %v", a.header, a.trailer)

@@ -146,7 +146,7 @@ story("percentiles and bins keep tests and units apart", "asker", async (p) => {
   const both = "PERCENTILE_CONT(0.975) WITHIN GROUP (ORDER BY value), SUM(value) / COUNT(value)";
   await expectAnswer(p, `SELECT ${both}, unit ${glucose} GROUP BY unit ORDER BY unit`);
   await p.tick("Keep units apart");
-  await expectAnswer(p, `SELECT ${both} ${glucose}`);
+  await expectAnswer(p, `/* assay_accept=mixed-units */ SELECT ${both} ${glucose}`);
 
   await p.click("test is Glucose");
   await p.tick(/^HbA1c/);

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/steps"
 )
@@ -75,8 +76,12 @@ func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 			s.warnIfHeld(d, read)
 		} else if affordable {
 			// This probe is no optional work: if it exhausts the steps, the statement is refused.
-			if found, _ := s.runProbe(b, d.Test.Probe, math.MaxInt64); found {
+			found, err := s.runProbe(b, d.Test.Probe, unlimited)
+			if found {
 				return d.Refusal
+			}
+			if err != nil && !errs.Is(err, errs.Meaning) { // the statement itself reports a bad cell
+				return err
 			}
 		}
 	}

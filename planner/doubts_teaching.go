@@ -22,7 +22,7 @@ const (
 	maxTallied = 50_000
 )
 
-// Doubts is the cause of the error doubtful-answer, for a client that offers its own ways out.
+// Doubts is the cause of an error that accepting its codes would end, for a client with ways out of its own.
 type Doubts struct {
 	Warnings  []Warning // what the answer would say if it were accepted
 	Facts     []string  // the tests and counts behind each of them, or ""
@@ -120,7 +120,7 @@ func (s *execution) withCorrection(err error, q sqlparse.Query) error {
 	d, ok := errors.AsType[*Doubts](err)
 	isWholeText := s.footprint.Kind == "select" && s.executing == nil && len(s.req.Filters) == 0
 	hasRunRounds := s.meter.earlier != Estimate{} // a proposal would repeat the recursion
-	if !ok || !s.teaches() || !isWholeText || hasRunRounds || !mayRepeat(s.req.SQL) {
+	if !ok || len(d.findings) == 0 || !s.teaches() || !isWholeText || hasRunRounds || !mayRepeat(s.req.SQL) {
 		return err
 	}
 

@@ -87,6 +87,9 @@ func firstMistake(raised []expr.Warning, refused []string) error {
 
 // mistakeError puts the corrected statement, if there is one, at the end of the hint, where it is easy to copy.
 func mistakeError(code, detail, hint, correctedSQL string) *errs.Error {
+	w := Warning{Code: code, Message: strings.TrimSuffix(detail+"; "+hint, "; ")}
+	cause := &Doubts{Warnings: []Warning{w}, Facts: []string{""}, Corrected: correctedSQL}
+
 	accept := "SET " + acceptVariable + " = '" + code + "' runs it as it is"
 	if hint == "" {
 		hint = accept
@@ -96,7 +99,9 @@ func mistakeError(code, detail, hint, correctedSQL string) *errs.Error {
 	if correctedSQL != "" {
 		hint += "; corrected: " + correctedSQL
 	}
-	return &errs.Error{Kind: errs.Meaning, Code: code, Detail: detail, Hint: hint, MySQL: mysqlWrongArguments}
+	return &errs.Error{
+		Kind: errs.Meaning, Code: code, Detail: detail, Hint: hint, MySQL: mysqlWrongArguments, Cause: cause,
+	}
 }
 
 // withoutMistakeDetails is for a caller who may read neither the SQL of a stored query nor its tables.

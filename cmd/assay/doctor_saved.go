@@ -31,7 +31,7 @@ const (
 )
 
 // changedCodes are the warnings of version 0.6 whose statements now get another, right value.
-var changedCodes = []string{"shown-as-zero", "whole-interval", "whole-decimal", "digits-lost"}
+var changedCodes = []string{"whole-interval", "whole-decimal"}
 
 // savedStatement is SQL that runs without somebody who would read its error.
 type savedStatement struct {
@@ -107,7 +107,7 @@ func refusedFor(err error) (codes []string) {
 	for _, d := range p.Doubts {
 		codes = append(codes, d.Code)
 	}
-	if slices.Contains(sqlparse.SplitCodes(planner.AcceptAll), p.Code) {
+	if len(codes) == 0 && slices.Contains(sqlparse.SplitCodes(planner.AcceptAll), p.Code) {
 		codes = append(codes, p.Code)
 	}
 	return codes

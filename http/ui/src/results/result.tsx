@@ -32,6 +32,7 @@ import { Tabs } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
 import { Failure, Verbatim } from "../widgets/notice";
 import { Popover } from "../widgets/popover";
+import { Acceptable } from "../widgets/refusal";
 import { Download, nameOf } from "./download";
 import { headingIn, PAGE_ROWS, SortedGrid } from "./grid";
 import { PlanTree } from "./plan";
@@ -147,8 +148,13 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
     return { query, tables, found, head: await withNames(head, query, tables) };
   }, []);
 
-  if (error) return <Failure error={error} retry={retry} remedies={waysOut(error, props)} />;
-  if (data) return <Finished {...props} {...data} />;
+  if (error || data) {
+    return (
+      <Acceptable.Provider value={true}>
+        {error ? <Failure error={error} retry={retry} remedies={waysOut(error, props)} /> : <Finished {...props} {...data!} />}
+      </Acceptable.Provider>
+    );
+  }
 
   return (
     <div class="card stack waiting loading" aria-busy="true">

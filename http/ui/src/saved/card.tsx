@@ -30,6 +30,7 @@ import { answerText } from "../text/results";
 import { Action } from "../widgets/form";
 import { Failure } from "../widgets/notice";
 import { Menu } from "../widgets/popover";
+import { Acceptable } from "../widgets/refusal";
 import { openMark, openRows } from "./drill";
 import { isCompleteOnly } from "./filters";
 import { type Outcome, useOutcome } from "./run";
@@ -135,7 +136,7 @@ export function QueryCard(props: CardProps) {
   );
 
   return (
-    <>
+    <Acceptable.Provider value={true}>
       <Heading card={card}>{props.tools ?? menu}</Heading>
       {question && (
         <QuestionInWords asked={question} tables={tables}>
@@ -183,7 +184,7 @@ export function QueryCard(props: CardProps) {
         )}
       </div>
       {outcome && <Remarks outcome={outcome} card={card} chosen={chosen ?? []} tables={tables} />}
-    </>
+    </Acceptable.Provider>
   );
 }
 

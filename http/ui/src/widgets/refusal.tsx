@@ -1,5 +1,7 @@
 // The refusal of a figure that would be wrong. The server words it for those who write SQL.
 
+import { createContext } from "preact";
+import { useContext } from "preact/hooks";
 import type { Problem } from "../api/types";
 import { sentence } from "../lib/format";
 import { unique } from "../lib/lists";
@@ -9,14 +11,14 @@ import { refusalText } from "../text/names";
 
 export type Remedy = [label: string, run: () => unknown];
 
-/** The screens that pass the parameter accept on to their statements. */
-const ACCEPTING_SCREENS = ["ask", "sql", "dashboard"];
+/** Encloses a result whose statement follows the page's parameter accept. */
+export const Acceptable = createContext(false);
 
 /** Says what was found, and offers the page's own remedies before the way to see the figure all the same. */
 export function Refusal({ problem: { doubts = [] }, remedies = [] }: { problem: Problem; remedies?: Remedy[] }) {
-  const { screen, params } = route.value;
+  const { params } = route.value;
   const codes = unique([...(params.accept?.split(",") ?? []), ...doubts.map(({ code }) => code)]);
-  const offered: Remedy[] = ACCEPTING_SCREENS.includes(screen)
+  const offered: Remedy[] = useContext(Acceptable)
     ? [...remedies, [refusalText.accept, () => setParams({ accept: codes.filter(Boolean).join() })]]
     : remedies;
   return (

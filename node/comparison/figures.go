@@ -12,6 +12,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// ofNumbersOnly accepts that a hospital's figures leave out its words, and the tests that are mapped only in part.
+// Otherwise one odd cell would stop the comparison for all.
+const ofNumbersOnly = "words-as-null,unmapped-results"
+
 // The figures.
 const (
 	Median      = "median"
@@ -54,7 +58,7 @@ func (c Comparer) figures(ctx context.Context, period calendar.Period, source st
 		whose = "_source = " + schema.QuoteText(source)
 	}
 	low, high := results.OutOfRange()
-	rows, _, err := c.Run.Rows(ctx, &planner.Request{ReadOnly: true, SQL: fmt.Sprintf(`
+	rows, _, err := c.Run.Rows(ctx, &planner.Request{ReadOnly: true, Accept: ofNumbersOnly, SQL: fmt.Sprintf(`
 SELECT test, unit, MAX(name), CAST(MEDIAN(value) AS DOUBLE), COUNT(DISTINCT person),
   CAST(AVG(abnormal) AS DOUBLE), COUNT(DISTINCT IF(abnormal IS NULL, NULL, person)),
   NULLIF(PERCENTILE_SIGN(value, 0.5), '=')

@@ -249,7 +249,7 @@ func (w *worker) listCohort(ctx context.Context, p *proposal) (access.Ref, error
 	}
 
 	list, err := w.createTable(asPlatform(ctx), "REFERENCE TABLE", p.database()+".cohort_"+w.task.Tag,
-		planner.Request{SQL: strings.Join(queries, " UNION ")})
+		planner.Request{SQL: strings.Join(queries, " UNION "), Accept: settledDoubts})
 	if err != nil {
 		return list, err
 	}

@@ -45,10 +45,8 @@ func (s Studies) describeCount(
 ) (CohortCount, error) {
 	count := CohortCount{Remaining: remaining.total, Queries: plan.Queries(), Warnings: []planner.Warning{}}
 
-	// The criteria have settled these, or doubtTests says it more exactly.
-	settled := []string{"masked-column", "words-as-null", "limits-as-values", "mixed-units", "unmapped-results"}
 	for _, w := range remaining.warnings {
-		if !slices.Contains(settled, w.Code) {
+		if w.Code != "masked-column" && !slices.Contains(strings.Split(settledDoubts, ","), w.Code) {
 			w.MySQL, w.Line, w.Column = 0, 0, 0 // they are of a statement that the caller has not written
 			count.Warnings = append(count.Warnings, w)
 		}
@@ -57,7 +55,8 @@ func (s Studies) describeCount(
 		if len(criterion.Tests) == 0 {
 			continue
 		}
-		pairs, _, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.UnitsSQL(i), ReadOnly: true})
+		req := &planner.Request{SQL: plan.UnitsSQL(i), ReadOnly: true, Accept: settledDoubts}
+		pairs, _, err := s.Run.Rows(ctx, req)
 		if err != nil {
 			return count, withoutSQL(err)
 		}
@@ -71,6 +70,10 @@ func (s Studies) describeCount(
 	return count, nil
 }
 
+// settledDoubts do not make a cohort wrong, because it has the patients who certainly meet its criteria. doubtTests and
+// doubtMapping say which results those leave out.
+const settledDoubts = "words-as-null,limits-as-values,mixed-units,unmapped-results"
+
 // doubtMapping warns if some hospital may have sent a criterion's standard tests under codes that are not mapped.
 func (s Studies) doubtMapping(ctx context.Context, count *CohortCount, plan *cohort.Plan, criterion int) error {
 	const code = "unmapped-results"
@@ -78,7 +81,8 @@ func (s Studies) doubtMapping(ctx context.Context, count *CohortCount, plan *coh
 	if slices.ContainsFunc(count.Warnings, isUnmapped) {
 		return nil
 	}
-	suspects, _, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.UnmappedSQL(criterion), ReadOnly: true})
+	req := &planner.Request{SQL: plan.UnmappedSQL(criterion), ReadOnly: true, Accept: settledDoubts}
+	suspects, _, err := s.Run.Rows(ctx, req)
 	if len(suspects) > 0 {
 		count.Warnings = append(count.Warnings, planner.Warning{Code: code, Message: fmt.Sprintf(
 			"criterion %d does not look at results whose codes are not mapped yet; a steward can map them",
@@ -146,7 +150,7 @@ func (s Studies) ReleaseCohort(ctx context.Context, c cohort.Cohort, name string
 func (s Studies) release(ctx context.Context, name, people string) (*Count, error) {
 	quoted := schema.QuoteName(name)
 	sql := "CREATE RELEASE " + quoted + " AS SELECT COUNT(DISTINCT person) AS patients FROM (" + people + ") AS cohort"
-	if err := s.execute(ctx, &planner.Request{SQL: sql}); err != nil {
+	if err := s.execute(ctx, &planner.Request{SQL: sql, Accept: settledDoubts}); err != nil {
 		return nil, withoutSQL(err)
 	}
 	return s.readRelease(ctx, name)

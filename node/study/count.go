@@ -48,7 +48,7 @@ func (s Studies) countTogether(ctx context.Context, with string, queries ...*cou
 		branches = append(branches, q.sql(i, width))
 	}
 	sql := with + strings.Join(branches, "\nUNION ALL ") + "\nORDER BY 3"
-	rows, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: sql, ReadOnly: true})
+	rows, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: sql, ReadOnly: true, Accept: settledDoubts})
 
 	// Each half may be within the limits of a statement, although the whole is not.
 	exceedsLimit := errs.Is(err, errs.TooLarge) || errs.Is(err, errs.Limit) || errs.Is(err, errs.Timeout)

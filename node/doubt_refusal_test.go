@@ -60,6 +60,10 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 		s.expect(doubts.Corrected, c.rows, "")
 	}
 
+	if _, text := s.refusalOf("SUMMARIZE SELECT value FROM labs WHERE test = 'GLU'"); !strings.Contains(text, "has 1 ") {
+		t.Errorf("rows that are read several times count several times: %s", text)
+	}
+
 	doubts, _ := s.refusalOf("SELECT test, AVG(value) FROM labs GROUP BY test")
 	if got := s.sql(doubts.Corrected); strings.Count(got.rows, "GLU") != 2 || got.warnings != "" {
 		t.Errorf("%s gives %+v", doubts.Corrected, got)

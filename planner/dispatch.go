@@ -3,9 +3,11 @@ package planner
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
@@ -67,8 +69,9 @@ func (s *execution) accept(ctx context.Context, req *Request) (*Result, error) {
 	res.Tables, res.Zone = s.footprint.named, s.env.Zone
 	res.ReadThrough = s.studyRead()
 	res.revocation = s.newRevocationCheck()
-	if f := s.footprint; len(f.origins) == len(res.Fields) && (f.Kind == "select" || req.Describe) {
-		res.Origins = f.origins
+	res.AddedSigns = s.footprint.addedSigns
+	if f := s.footprint; len(f.origins)+f.addedSigns == len(res.Fields) && (f.Kind == "select" || req.Describe) {
+		res.Origins = slices.Concat(f.origins, make([]bind.Origin, f.addedSigns))
 	}
 	res.Warnings = append(res.Warnings, s.warnings...)
 	res.raised = s.env.Warnings

@@ -41,10 +41,11 @@ type Footprint struct {
 	trees       []logical.Node
 	deliveries  []schema.ID // those that no scan accounts for
 
-	origins  []bind.Origin // of a query's columns; a cached result keeps them with the rest
-	named    []string      // see Result.Tables
-	exposure disclosure
-	guard    *guard.Resolver // nil if the statement did not parse
+	addedSigns int           // see Result.AddedSigns
+	origins    []bind.Origin // of a query's columns; a cached result keeps them with the rest
+	named      []string      // see Result.Tables
+	exposure   disclosure
+	guard      *guard.Resolver // nil if the statement did not parse
 
 	borrowed guard.Decisions // for the owner of the view that the statement computes
 

@@ -45,7 +45,7 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 		b.SignSuffix = s.req.SignSuffix
 	}
 	tree, err := b.Bind(q)
-	s.footprint.origins, s.footprint.named = b.Origins, b.Named
+	s.footprint.origins, s.footprint.named, s.footprint.addedSigns = b.Origins, b.Named, b.AddedSigns
 	s.showsDivision = b.ShowsDivision
 	s.warn(b.Warnings)
 	if err != nil {

@@ -22,6 +22,8 @@ type Result struct {
 	QueryID schema.ID
 	Fields  []batch.Field
 	Origins []bind.Origin // of each field, or nil; shared
+	// AddedSigns is the number of last fields that Request.SignSuffix has added.
+	AddedSigns int
 	// Tables lists what a query has read, without what is behind a granted view or a row policy. It is shared.
 	Tables []string
 	Zone   *time.Location // in which the statement ran

@@ -35,7 +35,7 @@ func (h queryHandlers) routes() []route {
 			summary: "Run a read-only statement in the background",
 			rule:    gate.SignedIn, audit: trail.Delegated,
 			session:   true,
-			params:    sqlParams(),
+			params:    append(sqlParams(), "signs"),
 			headers:   []string{api.FromHeader},
 			request:   statementRequest(),
 			responses: []response{{202, jsonBody[background.Status](), "the query"}},
@@ -88,9 +88,13 @@ func (h queryHandlers) routes() []route {
 
 func (h queryHandlers) start(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
+	addsSigns := q.flag("signs")
 	req, err := parseStatement(r, q)
 	if err != nil {
 		return err
+	}
+	if addsSigns {
+		req.SignSuffix = encode.SignSuffix
 	}
 
 	// Writes must go through /v1/sql, where the caller waits for the outcome.

@@ -94,6 +94,7 @@ var queryMeanings = map[string]parameterMeaning{
 	"listTables database": {text: "list only the tables of this database"},
 	"dialect":             {"the SQL dialect whose meaning the statement has", []string{"mysql", "athena"}},
 	"accept":              {text: "the doubts that warn instead of refusing, by their codes and separated by commas"},
+	"signs":               {"add a column x__sign for each selected number x that may be a limit", switchValues},
 	"doubles":             {"give decimals as doubles, with which data frames can calculate", switchValues},
 	"layout":              {text: "arrange a CSV, TSV or Excel file by the layout that putLayout has returned"},
 	"download": {

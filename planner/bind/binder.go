@@ -61,6 +61,7 @@ type Binder struct {
 	Filters []*Filter
 	// SignSuffix, unless empty, makes Bind add the signs of the selected numbers. See reported.AppendSigns.
 	SignSuffix string
+	AddedSigns int // Bind sets it to the number of such columns, which come last
 	// Named is set by Bind. It lists the tables and views that the query reads with the principal's own rights, and
 	// system tables as assay.NAME.
 	Named []string
@@ -91,7 +92,7 @@ func (b *Binder) Bind(q sqlparse.Query) (_ logical.Node, err error) {
 		return nil, err
 	}
 	st.warnOfIdleFilters(b.Filters)
-	b.Origins, b.Named = st.origins, st.totals.named
+	b.Origins, b.Named, b.AddedSigns = st.origins, st.totals.named, st.totals.addedSigns
 	return b.Quotients.Lower(n), nil
 }
 

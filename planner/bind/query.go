@@ -65,7 +65,9 @@ func (b *queryBinder) bindResult(q sqlparse.Query, signSuffix string) (logical.N
 		return nil, err
 	}
 	if signSuffix != "" && b.totals.companions { // after the checks, so that every client gets the same verdict
+		selected := logical.Width(n)
 		n = reported.AppendSigns(n, signSuffix, presentSigns{b.companions})
+		b.totals.addedSigns = logical.Width(n) - selected
 	}
 	return b.alignCompanions(n)
 }

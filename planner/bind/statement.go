@@ -75,6 +75,7 @@ type statementTotals struct {
 	collations    collations
 
 	units      map[*schema.Table]units.Meaning // of the tables that have one
+	addedSigns int                             // see Binder.AddedSigns
 	keepsUnits bool                            // the plan's values are assigned beside the units of their own rows
 
 	companions bool // some table has companions

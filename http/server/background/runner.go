@@ -260,6 +260,7 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 	r.update(q, func() {
 		q.res, q.CatalogIndex = res, res.CatalogIndex
 		q.Tables, q.Origins = res.Tables, originsOf(res)
+		q.AddedSigns = res.AddedSigns
 		q.Study = res.ReadThrough.Name()
 		if res.Zone != time.UTC {
 			q.Zone = res.Zone.String()

@@ -48,6 +48,8 @@ type Status struct {
 	Origins []api.Origin `json:"origins,omitempty"` // of each column, if it is a single SELECT
 	Study   string       `json:"study,omitempty"`   // through which it read its patients, chosen or not
 
+	AddedSigns int `json:"added_signs,omitempty"` // how many of the last columns signs=1 has added
+
 	refusal error // why the caller may not read the result
 }
 

@@ -27,14 +27,28 @@ type Figure struct {
 // Tally counts the rows of some ways by their two carried columns, which are the test and the unit as texts. It returns
 // nil if the rows pass a view with its owner's rights.
 func Tally(ways []*Rows) logical.Node {
-	if slices.ContainsFunc(ways, func(r *Rows) bool { return r.borrowed }) {
+	if len(ways) == 0 || slices.ContainsFunc(ways, func(r *Rows) bool { return r.borrowed }) {
 		return nil
 	}
-	return Together(ways, 2, func(labels logical.Node) logical.Node {
-		counts := countRows(labels)
-		counts.Keys, counts.Names = logical.ColumnRefs(labels), []string{"test", "unit"}
-		return counts
-	}).Probe
+	byLabels := func(n *logical.Aggregate) logical.Node {
+		n.Keys, n.Names = logical.ColumnRefs(n.Input)[:2], []string{"test", "unit"}
+		return n
+	}
+	var counts []logical.Node
+	for _, r := range ways {
+		counts = append(counts, byLabels(countRows(lastColumns(r.narrowest, 2))))
+	}
+	if len(counts) == 1 {
+		return counts[0]
+	}
+
+	// A query that reads a CTE three times has the same rows on three ways, so their counts must not be added.
+	all := &logical.Union{Branches: counts}
+	most, err := logical.ResolveCall("max", logical.ColumnRef(all, 2))
+	if err != nil {
+		panic("BUG: MAX of a count does not resolve")
+	}
+	return byLabels(&logical.Aggregate{Input: all, Calls: []logical.Call{most}})
 }
 
 // Label returns a column of n as a text that a [Tally] can carry. For -1, that is empty.

@@ -16,8 +16,13 @@ export interface Origin {
 export const momentOf = (query: Query) => query.catalog_index || query.created_at;
 
 /** The result as a table for FROM. Its columns are named c0, c1 and so on, since their own names may repeat. */
-export const resultTable = ({ statement, width }: Origin) =>
-  `${asSubquery(statement.sql)} AS result (${range(width).map((i) => `c${i}`)})`;
+export function resultTable({ query: { added_signs = 0 }, statement, width }: Origin): string {
+  const names = range(width).map((i) => `c${i}`);
+  const own = `${asSubquery(statement.sql)} AS result (${names.slice(0, width - added_signs)})`;
+  // The values bring their signs along, so the added columns only have to keep their places.
+  const added = names.slice(width - added_signs).map((name) => `NULL AS ${name}`);
+  return added_signs ? `(SELECT *, ${added} FROM ${own}) AS result` : own;
+}
 
 let lastTurn: Promise<unknown> = Promise.resolve();
 

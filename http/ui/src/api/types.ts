@@ -242,6 +242,8 @@ export interface Query extends Work {
   warnings?: Warning[];
   /** The tables and views that it read, and the column of one that each column of its result shows. */
   tables?: string[];
+  /** How many of the last columns the server has added for Statement.signs. */
+  added_signs?: number;
   origins?: { table?: string; column?: string }[];
   /** The time zone in which it ran, unless that is UTC. */
   tz?: string;
@@ -275,6 +277,8 @@ export interface Statement {
   slot_behind?: boolean;
   /** Keeps just the hospitals that delivered throughout. */
   completeOnly?: boolean;
+  /** A stored result gets the sign of each selected value that may be a limit, so that its cell shows as "<0.5". */
+  signs?: boolean;
   /** The codes of doubts that the page deals with by itself. What its reader accepts stands in the SQL. */
   accept?: string;
   /** The card that sends it, for Activity. By default, that is the page. */

@@ -9,6 +9,8 @@ export const SIGN_SUFFIX = "__sign";
 
 const SYMBOLS = new Map([
   ["=", ""],
+  ["<", "<"],
+  [">", ">"],
   ["<=", "≤ "],
   [">=", "≥ "],
   ["?", "? "],

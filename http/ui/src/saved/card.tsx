@@ -96,6 +96,7 @@ export function QueryCard(props: CardProps) {
     zone: zoneOfCard(card),
     filters: filtersFor(card, chosen),
     completeOnly: isCompleteOnly(),
+    signs: true,
   };
   const question = questionOf(card);
   const review = question && ((outcome: Outcome, abort: AbortSignal) => reviewed(question, tables, outcome, abort));

@@ -132,7 +132,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
       // The query on the screen ends first, in case the user may run only one at a time.
       const replaced = route.value.params.run;
       if (replaced && !isInBackground(replaced)) await stopIfRunning(replaced);
-      const id = await startQuery(sent);
+      const id = await startQuery({ ...sent, signs: true });
       addToHistory(sent, id);
       setLatest({ ...sent, id });
       shown.current = id;
@@ -209,7 +209,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
           <StoredResult
             key={ran.id}
             id={ran.id}
-            statement={ran}
+            statement={{ ...ran, signs: true }}
             onCorrect={(corrected) => {
               replace(text.includes(ran.sql) ? text.replace(ran.sql, () => corrected) : corrected, ran.params);
               start(corrected);

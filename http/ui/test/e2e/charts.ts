@@ -210,7 +210,7 @@ story("exports carry title, legend and warnings, and markup stays text in them",
   await show(
     p,
     `SELECT ${MONTH} AS month, CONCAT('${MARKUP}', CHAR(1 USING utf8mb4), hospital) AS \`${MARKUP}z\`, ` +
-      "AVG(value) AS mean FROM panel WHERE hospital < 'H003' GROUP BY 1, 2",
+      "AVG(value) AS mean /* assay_accept=mixed-units */ FROM panel WHERE hospital < 'H003' GROUP BY 1, 2",
   );
   const warning = await p.page.locator(".notice.warn p").first().innerText();
   match(warning, /unit/);
@@ -261,6 +261,26 @@ story("exports carry title, legend and warnings, and markup stays text in them",
   for (const text of [`${MARKUP}</text> by`, `${MARKUP}z:`, `${MARKUP} H002`, warning, "Data as of"])
     ok(seen.text.includes(text), text);
   ok(seen.inked > 10_000 && seen.differing < seen.inked / 4, `the PNG differs in ${seen.differing} of ${seen.inked}`);
+  await api("DELETE", "/tables/panel/measure");
+});
+
+story("a limit shows with its sign, and a mean asks how it counts", "charter", async (p) => {
+  await api("PUT", "/tables/lows/load?source=Hillside&period=2025-01", "ward,crp\nA,<4\nA,10\nB,7\n");
+  await api("POST", "/sql", "GRANT SELECT ON lows TO charter");
+  await p.page.reload();
+  await show(p, "SELECT ward, crp FROM lows ORDER BY crp", { tab: "table" });
+  deepEqual(await p.page.locator(".grid tbody td:nth-child(3)").allInnerTexts(), ["<4", "7", "10"]);
+  await show(p, "SELECT ward, crp FROM lows", { chart: "box", x: "0", y: "1" });
+
+  const q = JSON.stringify({ measures: [{ fn: "avg", column: "crp" }] });
+  await p.open(`ask?${new URLSearchParams({ table: "lows", q, tab: "table" })}`);
+  await p.see("crp has 1 reported limit");
+  await p.photograph("limit-refused");
+  await p.click("Count them at half the limit");
+  await p.see(/6\.33/);
+  await p.see(/limits at half/);
+  await p.photograph("limit-chosen");
+  await api("POST", "/sql", "DROP TABLE lows");
 });
 
 story("headings sort the whole result, and downloads follow", "charter", async (p) => {

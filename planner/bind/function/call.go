@@ -32,7 +32,7 @@ func (b *Binder) BindCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error)
 		return out, err
 	}
 	if e.Name == "convert_tz" {
-		args = b.withSystemZone(args)
+		args = b.withZoneOfInstant(e, b.withSystemZone(args))
 	}
 	if e.Unit != "" {
 		args = withUnitArg(e, args)

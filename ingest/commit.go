@@ -163,7 +163,11 @@ func (c *conversion) propose(
 		return nil, errs.New(errs.Conflict, "period-loaded", "%s", hold).
 			WithHint("nothing was loaded; such a file can wait only once the cluster is at the newest format level")
 	}
-	if hold != "" {
+	declareZone, err := c.adoptZone(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if hold != "" { // a file that creates its table is never held
 		return ld.proposeHold(ctx, tx, cmd, r, hold)
 	}
 
@@ -177,7 +181,7 @@ func (c *conversion) propose(
 		}
 	}
 
-	res, err := c.commitDelivery(ctx, tx, txn.Delivery{Command: cmd, Started: ld.started})
+	res, err := c.commitDelivery(ctx, tx, txn.Delivery{Command: cmd, Started: ld.started, Setting: declareZone})
 	switch {
 	case err != nil:
 		return nil, err

@@ -60,9 +60,9 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	if t != nil {
 		ld.input.FlagScope = flagScope(snap, t)
 		ld.input.Results, _ = measure.Of(snap, t)
-		if ld.tableZone, err = measure.ZoneOfFiles(snap, t); err != nil {
-			return err
-		}
+	}
+	if ld.tableZone, err = zoneOfFiles(snap, t); err != nil {
+		return err
 	}
 	if t != nil && ld.input.Format == source.JSONLines {
 		// A table that takes unknown members has always loaded Observations as they are.

@@ -83,7 +83,7 @@ func (ld *load) applyRecord() {
 	if input.Results.Value != "" {
 		input.Options.Flags = cmp.Or(input.Options.Flags, "cut")
 	}
-	if input.Table != nil && ld.amended == nil {
+	if ld.amended == nil {
 		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, ld.tableZone)
 	}
 }

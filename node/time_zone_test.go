@@ -1,11 +1,17 @@
 package node_test
 
 import (
+	"strings"
+	"sync"
 	"testing"
 
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/saved"
 )
@@ -106,4 +112,139 @@ func TestSchedulesAndJobsKeepTheirZone(t *testing.T) {
 	_, err = s.node.Engine().RunJob(s.ctx, job)
 	s.must(err)
 	s.expect("SELECT d FROM days", dayInVienna, "")
+}
+
+func TestConvertingFromUTCGivesOneAnswerInEverySession(t *testing.T) {
+	s := openQuietSite(t, nil).withVisit().withUsers()
+	const hourInTokyo = "SELECT HOUR(CONVERT_TZ(seen, 'UTC', 'Asia/Tokyo')) AS h FROM visits"
+	s.as("stella").sql("CREATE VIEW plain AS "+hourInTokyo, "CREATE SQL SECURITY DEFINER VIEW lent AS "+hourInTokyo)
+	s.setZone("Europe/Vienna")
+
+	hourOf := func(x string) string { return "HOUR(CONVERT_TZ(" + x + ", 'UTC', 'Asia/Tokyo'))" }
+	for _, c := range [][2]string{
+		{"HOUR(CONVERT_TZ(seen, 'UTC', 'Europe/Vienna'))", "0"},
+		{"HOUR(CONVERT_TZ(seen, '+00:00', '-05:00'))", "18"},
+		{hourOf("MAX(seen)"), "8"},
+		{hourOf("seen + INTERVAL 1 HOUR"), "9"},
+		{hourOf("FROM_UNIXTIME(3600)"), "10"},
+		{hourOf("'2025-01-01 12:00:00'"), "21"},
+		{hourOf("TIMESTAMP '2025-01-01 12:00:00'"), "21"},
+		{hourOf("seen AT TIME ZONE 'UTC'"), "8"},
+		{hourOf("NOW() - INTERVAL UNIX_TIMESTAMP() SECOND"), "9"},
+		{"(SELECT h FROM plain)", "8"},
+		{"(SELECT h FROM lent)", "8"},
+	} {
+		expression, want := c[0], c[1]
+		for _, zone := range []string{"", "UTC", "-03:30"} {
+			got, err := s.try(planner.Request{SQL: "SELECT " + expression + " FROM visits", Zone: zone})
+			if err != nil || got.rows != want {
+				t.Errorf("%s in zone %q: got %q, %v; want %q", expression, zone, got.rows, err, want)
+			}
+		}
+	}
+}
+
+const (
+	endOfJanuary  = "id,taken\n1,2025-01-31 23:30:00\n"
+	endOfFebruary = "id,taken\n2,2025-02-28 23:30:00\n"
+)
+
+func (s site) expectHours(table, want string) {
+	s.Helper()
+	s.expect("SELECT HOUR(taken) FROM "+table, want, "")
+}
+
+func (s site) declaredZone(table string) string {
+	zone, err := measure.DeclaredZone(s.node.Catalog().Snapshot(), s.table(table))
+	s.must(err)
+	return zone
+}
+
+func TestFirstFileMakesATableFollowThePlatform(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.deliver("early", "H1", "2025-01", endOfJanuary)
+	s.sql("CREATE TABLE unused (id INT, taken TIMESTAMP)",
+		"CREATE TABLE keyed (id INT, taken TIMESTAMP, PRIMARY KEY (id))")
+	s.setZone("Europe/Vienna")
+
+	s.deliver("early", "H1", "2025-02", endOfFebruary)
+	s.expectHours("early", "0 | 0") // both were read in UTC
+
+	_, err := s.node.Loader().Load(s.ctx, &ingest.Request{
+		Table: "unused", Rehearse: true, Body: strings.NewReader(endOfJanuary),
+	})
+	s.must(err)
+	if zone := s.declaredZone("unused"); zone != "" {
+		t.Errorf("a dry run has declared %q", zone)
+	}
+
+	_, err = s.upload("table=like_keyed&template=keyed&source=H1&period=2025-01", endOfJanuary)
+	s.must(err)
+	for _, table := range []string{"unused", "keyed", "created", "like_keyed"} {
+		s.deliver(table, "H1", "2025-01", endOfJanuary)
+		s.deliver(table, "H2", "2025-02", endOfFebruary)
+		s.expectHours(table, "23 | 23")
+	}
+
+	s.sql("CREATE TABLE inserted (id INT, taken TIMESTAMP)", "INSERT INTO inserted VALUES (3, '2025-03-31 23:30:00')")
+	s.deliver("inserted", "H1", "2025-01", endOfJanuary)
+	s.expectHours("inserted", "23 | 23")
+}
+
+func TestHeldFirstFileAndRemovedRolesKeepTheZone(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.setZone("Europe/Vienna")
+	s.sql("CREATE TABLE labs (id TEXT, taken TIMESTAMP, test TEXT, value INT) SUBJECT (id)")
+	s.must(measure.Declare(s.ctx, s.node.Catalog(), s.table("labs"), measure.Columns{Test: "test", Value: "value"}))
+
+	// It is held because a spreadsheet has damaged the patient's number.
+	const damaged = "id,taken,test,value\n1.23457E+11,2025-01-31 23:30:00,K,4\n"
+	held, err := s.upload("table=labs&source=H1&period=2025-01", damaged)
+	s.must(err)
+	_, hasRoles := measure.Of(s.node.Catalog().Snapshot(), s.table("labs"))
+	if !hasRoles || held.State != receipt.StateHeld {
+		t.Fatalf("the table has roles: %t; the file is %q", hasRoles, held.State)
+	}
+	_, err = s.node.Loader().Approve(s.ctx, held.DeliveryID, "steward", txn.Choices{})
+	s.must(err)
+
+	s.must(measure.Undeclare(s.ctx, s.node.Catalog(), s.table("labs")))
+	s.deliver("labs", "H1", "2025-02", "id,taken,test,value\n2,2025-02-28 23:30:00,K,4\n")
+	s.expectHours("labs", "23 | 23")
+}
+
+func TestConcurrentFirstFilesAreReadAlike(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.setZone("Europe/Vienna")
+	s.sql("CREATE TABLE unused (id INT, taken TIMESTAMP)")
+	for _, table := range []string{"unused", "created"} {
+		var loads sync.WaitGroup
+		for _, source := range []string{"H1", "H2", "H3"} {
+			loads.Go(func() {
+				_, err := s.upload("force=1&period=2025-01&table="+table+"&source="+source, endOfJanuary)
+				if err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		loads.Wait()
+		s.expectHours(table, "23 | 23 | 23")
+	}
+}
+
+func TestLoadDataUsesOnlyAZoneThatTheSessionHasSet(t *testing.T) {
+	s := openQuietSite(t, nil)
+	expect := func(setting, want string) {
+		t.Helper()
+		session := s.sessionAfter("SET time_zone = " + setting)
+		if got := planner.ZoneOfLoad(session, s.node.Catalog().Snapshot()); got != want {
+			t.Errorf("%s: got %q, want %q", setting, got, want)
+		}
+	}
+	expect("'+00:00'", "")
+	s.setZone("Europe/Vienna")
+	expect("DEFAULT", "")
+	expect("'SYSTEM'", "")
+	expect("'+00:00'", "UTC")
+	expect("'Asia/Tokyo'", "Asia/Tokyo")
 }

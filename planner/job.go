@@ -104,7 +104,7 @@ func (e *Engine) RunJob(ctx context.Context, j *JobStatement) (out JobResult, er
 		}
 	}
 	if j.Zone == "" { // it was accepted before statements followed the platform's zone
-		req.Zone = ChosenZone(req.Session).String()
+		req.Zone = chosenZone(req.Session).String()
 	}
 	registerParameterTypes()
 	if err := gob.NewDecoder(bytes.NewReader(j.Params)).Decode(&req.Params); err != nil {

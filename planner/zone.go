@@ -59,8 +59,20 @@ func SessionZone(s *sessions.State, snap *catalog.Snapshot) *time.Location {
 	return checkedZone(zoneName(zoneSetting(s), platformZone(snap)))
 }
 
-// ChosenZone returns the time zone that a session has named, or UTC if it follows the platform.
-func ChosenZone(s *sessions.State) *time.Location { return checkedZone(zoneName(zoneSetting(s), "")) }
+// chosenZone returns the time zone that a session has named, or UTC if it follows the platform.
+func chosenZone(s *sessions.State) *time.Location { return checkedZone(zoneName(zoneSetting(s), "")) }
+
+// ZoneOfLoad returns the time zone that a session names for the files of LOAD DATA, or "" to leave that to their source
+// and table. Some drivers set UTC and then send their times in it, which matters once the platform has another zone.
+func ZoneOfLoad(s *sessions.State, snap *catalog.Snapshot) string {
+	if zone := chosenZone(s); zone != time.UTC {
+		return zone.String()
+	}
+	if SessionZone(s, snap) == time.UTC && checkedZone(platformZone(snap)) != time.UTC {
+		return "UTC"
+	}
+	return ""
+}
 
 // checkedZone loads a zone that was validated when it was set.
 func checkedZone(name string) *time.Location {

@@ -122,6 +122,7 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 		served = append(served, checkSaved(ctx, c)...)
 		served = append(served, checkTests(ctx, c)...)
 		served = append(served, checkOrder(ctx, c)...)
+		served = append(served, checkZones(ctx, c)...)
 		served = append(served, checkSetUp(ctx, c)...)
 	}
 	return append(all, served...)

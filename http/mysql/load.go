@@ -115,7 +115,7 @@ func (c *connection) checkLoad(ctx context.Context, stmt *sqlparse.LoadData) (*i
 	if c.session.ReadOnly() && c.process.TemporaryTable(name) == nil {
 		return nil, newError(errs.Meaning, "read-only-transaction", 1792, "LOAD DATA changes a table")
 	}
-	return infile.Request(stmt, planner.ChosenZone(c.session))
+	return infile.Request(stmt, planner.ZoneOfLoad(c.session, c.cfg.Catalog.Snapshot()))
 }
 
 // sendReceipt reports the rows that became visible as affected, and everything else as warnings.

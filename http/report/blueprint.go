@@ -26,9 +26,7 @@ func Created(name string, b *blueprint.Blueprint, platformZone string, dryRun bo
 	}
 
 	zone := cmp.Or(platformZone, "UTC")
-	if !b.HasZone() {
-		zone = "UTC"
-	} else if b.Measure.TimeZone != measure.PlatformZone {
+	if b.HasZone() && b.Measure.TimeZone != measure.PlatformZone {
 		zone = cmp.Or(b.Measure.TimeZone, zone)
 	}
 	return fmt.Sprintf("table %s %s created: %s, doubtful files are held, times are in %s\n",

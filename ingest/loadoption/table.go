@@ -231,7 +231,7 @@ var table = []Option{
 		Meaning: "a format for each named column",
 	},
 	{
-		Name: "tz", Group: Cells, Example: "Europe/Vienna", Default: "the source's or the table's, or else UTC",
+		Name: "tz", Group: Cells, Example: "Europe/Vienna", Default: "the source's, or else the table's",
 		Meaning: "the time zone or offset of times that name none",
 	},
 	{

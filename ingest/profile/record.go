@@ -89,14 +89,13 @@ func (rs Records) latestFile(
 ) (_ *catalog.Delivery, _ *receipt.Receipt, failure error) {
 	const maxTries = 3
 	var files []*catalog.Delivery
-	ofStatement := stored.StatementOptions()
 
 	// The catalog lists the latest commit first, so a rewritten delivery comes before files that were sent after it.
 	// But whatever follows a file in its first version, live or not, was sent before it. The search relies on several
 	// such files, since one may have been held and so committed long after it was sent.
 	proofs := 0
 	for d := range snap.DeliveriesOf(table, source) {
-		isFile := d.Amends.IsZero() && d.Options != ofStatement && d.RecordsIn > 0 && !d.KeepsDeletions()
+		isFile := d.Amends.IsZero() && stored.IsFile(d)
 		if !isFile {
 			continue
 		}

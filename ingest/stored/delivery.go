@@ -32,6 +32,11 @@ func StatementOptions() schema.Digest { return sha256.Sum256([]byte("rows of a s
 // IsInserted reports whether a delivery holds the rows of a statement, not of a file.
 func IsInserted(d *catalog.Delivery) bool { return d.Options == StatementOptions() }
 
+// IsFile reports whether a delivery holds records that a load has read from a file.
+func IsFile(d *catalog.Delivery) bool {
+	return !IsInserted(d) && d.RecordsIn > 0 && !d.KeepsDeletions()
+}
+
 // EmptyPeriodDigest returns the catalog.Delivery.SHA256 of a declaration that a source has nothing to send.
 func EmptyPeriodDigest(source, period string) schema.Digest {
 	return sha256.Sum256([]byte("nothing to send\x00" + source + "\x00" + period))

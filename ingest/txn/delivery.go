@@ -19,6 +19,8 @@ type Delivery struct {
 	Command  *catalog.CommitDelivery
 	Started  time.Time      // when the writing of its files began
 	Replaces *settings.Move // for CREATE OR REPLACE TABLE: from the old table to the delivery's
+
+	Setting catalog.Command // of the table that Command creates; unless nil, it takes effect at the same index
 }
 
 // CommitDelivery commits a delivery, and resolves the outcome as ResolveDelivery does.
@@ -44,6 +46,9 @@ func (tx *Tx) CommitDelivery(ctx context.Context, d Delivery) (catalog.Result, e
 
 func (tx *Tx) commitDelivery(ctx context.Context, d Delivery) (catalog.Result, error) {
 	move := d.Replaces
+	if d.Setting != nil {
+		return tx.commitWithSetting(ctx, d)
+	}
 	if move == nil {
 		return tx.Commit(ctx, d.Command)
 	}
@@ -53,6 +58,21 @@ func (tx *Tx) commitDelivery(ctx context.Context, d Delivery) (catalog.Result, e
 			Table: move.From.ID, Expect: move.From.Version, Commit: *d.Command, Settings: change,
 		}
 	})
+}
+
+func (tx *Tx) commitWithSetting(ctx context.Context, d Delivery) (catalog.Result, error) {
+	if t := d.Command.Table; t.HasKey() {
+		tx.CompareKeysOf(t)
+	} else {
+		tx.SetCompared(t, d.Started) // there are no keys to compare
+	}
+
+	res, err := tx.Commit(ctx, d.Command, d.Setting)
+	if errcode.Is(err, "unknown-table", errcode.DefinitionChanged) {
+		// The setting is refused only if the delivery was a duplicate, and so has not created the table.
+		return tx.Commit(ctx, d.Command)
+	}
+	return res, err
 }
 
 // ResolveDelivery takes the failure of a Commit that was to add or hold a delivery. If only the reply was lost, it

@@ -94,6 +94,10 @@ func CheckStored(snap Snapshot, t *schema.Table) error {
 }
 
 func (ids columnIDs) store(ctx context.Context, cat tables.Catalog, table uint32, zone string) error {
+	return putDocument(ctx, cat, Kind, table, ids.members(zone))
+}
+
+func (ids columnIDs) members(zone string) map[string]any {
 	members := map[string]any{}
 	for name, list := range ids {
 		members[name] = list
@@ -101,7 +105,7 @@ func (ids columnIDs) store(ctx context.Context, cat tables.Catalog, table uint32
 	if zone != "" {
 		members[ZoneMember] = zone
 	}
-	return putDocument(ctx, cat, Kind, table, members)
+	return members
 }
 
 // Of returns the declaration of a table under its present names. A column that was dropped, or whose type no longer
@@ -201,7 +205,8 @@ func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns
 	return renewView(ctx, cat, t)
 }
 
-// Undeclare removes the declaration of a table.
+// Undeclare removes the declaration of a table. One that has deliveries goes on following the platform's zone, or its
+// next file would be read in UTC.
 func Undeclare(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
 	snap := cat.Snapshot()
 	if _, exists := snap.Document(Kind, t.ID, ""); !exists {
@@ -211,7 +216,22 @@ func Undeclare(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
 		return errs.New(errs.Conflict, "measure-in-use", "view %q needs the declaration of table %q", s.View, t.Name).
 			WithHint("drop the view first")
 	}
-	return tables.DeleteDocument(ctx, cat, Kind, t.ID, "")
+
+	ids, zone, err := readDeclaration(snap, t)
+	switch keepsZone := err == nil && zone == PlatformZone && hasDeliveries(snap, t); {
+	case !keepsZone:
+		return tables.DeleteDocument(ctx, cat, Kind, t.ID, "")
+	case len(ids) == 0:
+		return ErrUndeclared(snap, t)
+	}
+	return columnIDs{}.store(ctx, cat, t.ID, zone)
+}
+
+func hasDeliveries(snap *catalog.Snapshot, t *schema.Table) bool {
+	for range snap.Deliveries(t.ID) {
+		return true
+	}
+	return false
 }
 
 // FollowRetype lets the role of a column pass to the one that replaces it in next. It precedes the retype, so that no

@@ -2,13 +2,16 @@ package measure
 
 import (
 	"cmp"
+	"encoding/json"
+	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A table opts in to having its files read in the platform's zone, so that choosing one changes no existing load:
+// A table declares that its files are read in the platform's zone, so that choosing one changes no existing load. If it
+// has no zone when its first file comes, that load makes the declaration; see FollowPlatform.
 //
 //	declared        days are counted in    times without a zone are read in
 //	nothing         the platform's         UTC
@@ -32,6 +35,23 @@ func ZoneOfFiles(snap *catalog.Snapshot, t *schema.Table) (string, error) {
 func DeclaredZone(snap Snapshot, t *schema.Table) (string, error) {
 	_, zone, err := readDeclaration(snap, t)
 	return zone, err
+}
+
+// FollowPlatform returns the command that gives a table PlatformZone and keeps its roles. The table need not exist yet.
+// The catalog refuses the command if the declaration has changed since snap.
+func FollowPlatform(snap Snapshot, t *schema.Table) (catalog.Command, error) {
+	ids, _, err := readDeclaration(snap, t)
+	if err != nil {
+		return nil, err
+	}
+	body, err := json.Marshal(ids.members(PlatformZone))
+	if err != nil {
+		return nil, err
+	}
+
+	old, _ := snap.Document(Kind, t.ID, "")
+	doc := catalog.Document{Kind: Kind, Table: t.ID, Body: string(body)}
+	return &catalog.PutDocument{Document: doc, At: time.Now().UnixMicro(), Expect: &old.Body}, nil
 }
 
 // resolveZone returns the zone that a table declares, or else the fallback.

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-	"time"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -19,7 +18,7 @@ func upload(clauses, file string) (*ingest.Request, error) {
 	if stmt == nil || err != nil {
 		return nil, err
 	}
-	req, err := Request(stmt, time.UTC)
+	req, err := Request(stmt, "")
 	if err != nil {
 		return nil, err
 	}

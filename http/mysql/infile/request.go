@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/profile"
@@ -23,8 +22,8 @@ var charsets = map[string]string{
 	"utf8mb3": "utf-8", "binary": "utf-8", "ascii": "utf-8", "latin1": "windows-1252", "latin2": "iso-8859-2",
 }
 
-// Request returns the upload that a statement describes, without its body. Times in the file are in zone.
-func Request(stmt *sqlparse.LoadData, zone *time.Location) (*ingest.Request, error) {
+// Request returns the upload that a statement describes, without its body. zone is its tz, and may be empty.
+func Request(stmt *sqlparse.LoadData, zone string) (*ingest.Request, error) {
 	if err := check(stmt); err != nil {
 		return nil, err
 	}
@@ -42,12 +41,10 @@ func Request(stmt *sqlparse.LoadData, zone *time.Location) (*ingest.Request, err
 		"encoding":  cmp.Or(charsets[strings.ToLower(stmt.Charset)], stmt.Charset),
 		"delimiter": valueOr(stmt.Delimiter, ""),
 		"columns":   columns.String(),
+		"tz":        zone,
 	}
 	if stmt.Quote != nil {
 		clauses["quote"] = cmp.Or(*stmt.Quote, "none")
-	}
-	if zone != time.UTC {
-		clauses["tz"] = zone.String()
 	}
 
 	req, err := ingest.ParseRequest(func(name string) string { return cmp.Or(stmt.Options[name], clauses[name]) })

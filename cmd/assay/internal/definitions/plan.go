@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/exposure"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -115,6 +116,10 @@ func extras(live, declared set, caller string) (list []*object) {
 			continue
 		case *signInRules: // files from before strict sign-in must not turn it off
 			continue
+		case *declaration:
+			if d.Columns == (measure.Columns{TimeZone: measure.PlatformZone}) { // a table's first load declares that
+				continue
+			}
 		case *user:
 			if strings.EqualFold(d.Name, caller) {
 				continue

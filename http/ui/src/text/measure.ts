@@ -25,7 +25,7 @@ export const measure = {
   zone: "Time zone",
   zoneNote: "Questions count days and months in this zone, and times that name no other are read in it.",
   platformZone: (zone: string) => `The platform's (${zone})`,
-  noZone: "The platform's, but files are in UTC",
+  noZone: "Leave it as it is",
   zoneOfPlatform: "The platform's time zone",
   platformNote: "Questions show times and count days in this zone, and tables that follow it read their files in it.",
   zoneSaved: "The time zone is saved",

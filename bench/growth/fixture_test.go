@@ -116,6 +116,7 @@ func (db database) run(ctx context.Context, sql string) answer {
 
 // send returns the answer of a statement, which it accepts if it is refused as doubtful. Both attempts must be cheap.
 func (db database) send(ctx context.Context, req *planner.Request) answer {
+	req.Accept = planner.AllMistakes() // the constructs are about cost, and need not make sense
 	first := db.sendOnce(ctx, req)
 	if e := errs.As(first.err); e == nil || e.Code != "doubtful-answer" {
 		return first
@@ -137,7 +138,6 @@ func (db database) sendOnce(ctx context.Context, req *planner.Request) (a answer
 		a.allocated = after.TotalAlloc - before.TotalAlloc
 	}()
 
-	req.Accept = planner.AllMistakes() // the constructs are about cost, and need not make sense
 	res, err := db.node.Engine().Query(ctx, req)
 	if err != nil {
 		return answer{err: err}

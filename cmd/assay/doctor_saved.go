@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/planner"
@@ -37,14 +39,20 @@ var changedCodes = []string{"whole-interval", "whole-decimal"}
 type savedStatement struct {
 	name string // such as "endpoint means"
 	client.Statement
+
+	followsReader bool // it has no time zone of its own, so it has moved from UTC to the platform's
 }
 
 // checkSaved lists the saved statements that are refused or, on a cluster of version 0.6, will be refused or change.
 func checkSaved(ctx context.Context, c *client.Client) (all []finding) {
 	const advice = "run it, and mend it as its error or its warning says"
+	zone, _ := platformZone(ctx, c) // checkZones reports its error
 	began := time.Now()
 	for _, st := range savedStatements(ctx, c) {
 		switch codes, isSure := doubtsOf(ctx, c, st.Statement, time.Since(began) < maxTimeOfTries); {
+		case len(codes) == 0 && isSure && st.followsReader && dependsOnZone(ctx, c, st.Statement, zone):
+			all = append(all, todo("saved SQL", "check that it means the days of that zone",
+				"%s gives another answer in %s than it did in UTC", st.name, zone))
 		case len(codes) == 0:
 		case isSure:
 			all = append(all, todo("saved SQL", advice, "%s is refused or changes: %s",
@@ -99,6 +107,36 @@ func doubtsOf(ctx context.Context, c *client.Client, st client.Statement, mayRun
 	return codes, true
 }
 
+// dependsOnZone runs a query in UTC and in a zone, and compares the rows.
+func dependsOnZone(ctx context.Context, c *client.Client, st client.Statement, zone string) bool {
+	if zone == "" || zone == "UTC" {
+		return false
+	}
+	var sums [2]lineSum
+	for i, name := range []string{"UTC", zone} {
+		st.Format, st.TimeZone, st.Timeout = "csv", name, maxTriedTime // CSV spells an instant alike in both
+		if _, err := c.Run(ctx, st, &sums[i]); err != nil {
+			return false
+		}
+	}
+	return sums[0].total != sums[1].total
+}
+
+// lineSum is a checksum of lines that ignores their order.
+type lineSum struct {
+	line  []byte
+	total uint64
+}
+
+func (s *lineSum) Write(text []byte) (int, error) {
+	for part := range bytes.Lines(text) {
+		if s.line = append(s.line, part...); part[len(part)-1] == '\n' {
+			s.total, s.line = s.total+xxh3.Hash(s.line), s.line[:0]
+		}
+	}
+	return len(text), nil
+}
+
 func refusedFor(err error) (codes []string) {
 	p, ok := errors.AsType[*client.Problem](err)
 	if !ok {
@@ -136,19 +174,22 @@ func appendIfRefusing(codes []string, sql, code, message string) []string {
 func savedStatements(ctx context.Context, c *client.Client) (all []savedStatement) {
 	add := func(st client.Statement, format string, args ...any) {
 		if st.SQL != "" {
-			all = append(all, savedStatement{fmt.Sprintf(format, args...), st})
+			followsReader := st.TimeZone == ""
+			all = append(all, savedStatement{fmt.Sprintf(format, args...), st, followsReader})
 		}
 	}
 
 	endpoints, _ := c.Endpoints(ctx)
 	for _, e := range endpoints {
-		st := client.Statement{SQL: e.SQL, Database: e.Database, TimeZone: e.Zone, Params: samplesOf(e.Parameters)}
+		st := client.Statement{SQL: e.SQL, Database: e.Database, Params: samplesOf(e.Parameters)}
+		st.TimeZone = cmp.Or(e.Zone, "UTC")
 		add(st, "endpoint %s", e.Name)
 	}
 
 	schedules, _ := c.Schedules(ctx)
 	for _, s := range schedules {
-		add(client.Statement{SQL: s.SQL, Database: s.Database, TimeZone: s.TimeZone, Params: valuesOfRun(s)},
+		zone := cmp.Or(s.TimeZone, "UTC")
+		add(client.Statement{SQL: s.SQL, Database: s.Database, TimeZone: zone, Params: valuesOfRun(s)},
 			"schedule %s", s.Name)
 	}
 
@@ -156,8 +197,9 @@ func savedStatements(ctx context.Context, c *client.Client) (all []savedStatemen
 	for _, listed := range dashboards {
 		d, _ := c.Dashboard(ctx, listed.Name)
 		for i, card := range d.Cards {
-			add(client.Statement{SQL: card.SQL, Params: card.Params, Filters: openingFilters(d.Filters)},
-				"card %d of dashboard %s", i+1, listed.Name)
+			st := client.Statement{SQL: card.SQL, Params: card.Params, Filters: openingFilters(d.Filters)}
+			st.TimeZone = "UTC"
+			add(st, "card %d of dashboard %s", i+1, listed.Name)
 		}
 	}
 
@@ -169,7 +211,11 @@ func savedStatements(ctx context.Context, c *client.Client) (all []savedStatemen
 	owned, _ := client.ListWhere[api.Ownership](ctx, c, "/v1/owners", url.Values{"all": {"1"}})
 	for _, o := range owned {
 		if o.Kind == saved.KindView || o.Kind == saved.KindMaterializedView {
-			add(queryOfView(ctx, c, o.Name), "view %s", o.Name)
+			st := queryOfView(ctx, c, o.Name)
+			if o.RunsAsOwner || o.Kind == saved.KindMaterializedView { // its zone has not changed
+				st.TimeZone = "UTC"
+			}
+			add(st, "view %s", o.Name)
 		}
 	}
 	return all

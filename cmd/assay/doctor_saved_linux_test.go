@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"net/http"
 	"slices"
 	"testing"
 
@@ -17,6 +18,8 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 	for _, sql := range []string{
 		"CREATE TABLE doubted (test TEXT, v INT, v__comparator TEXT)", "CREATE TABLE kept (mean DOUBLE)",
 		"INSERT INTO doubted VALUES ('K', 4), ('CRP', '<5')", "CREATE VIEW low AS " + mean + "'CRP'",
+		"CREATE TABLE visits (seen TIMESTAMP)", "INSERT INTO visits VALUES ('2024-12-31 23:30:00Z')",
+		"CREATE VIEW visit_days AS SELECT DATE(seen) AS d FROM visits", "CREATE VIEW visit_times AS SELECT * FROM visits",
 	} {
 		_, err := c.Run(ctx, client.Statement{SQL: sql, Format: "json"}, io.Discard)
 		noError(t, err)
@@ -36,6 +39,8 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 	}})
 	noError(t, err)
 
+	noError(t, c.Call(ctx, http.MethodPut, "/v1/platform", map[string]string{"time_zone": "Europe/Vienna"}, nil))
+
 	var got []string
 	for _, f := range checkSaved(ctx, c) {
 		got = append(got, f.Detail)
@@ -45,6 +50,7 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 		"schedule monthly was not run, and is refused if its rows give cause: limits-as-values",
 		"card 2 of dashboard board is refused or changes: limits-as-values",
 		"view low is refused or changes: limits-as-values",
+		"view visit_days gives another answer in Europe/Vienna than it did in UTC",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)

@@ -22,7 +22,8 @@ export async function selectRows(statement: Statement, abort?: AbortSignal, at?:
 
 /** Starts a background query. These cannot write, so a statement from a link is safe to start. */
 export async function startQuery(statement: Statement, options?: Params): Promise<string> {
-  return (await (await postStatement(v1`/queries`, statement, { signs: statement.signs ? 1 : "", ...options })).json()).id;
+  return (await (await postStatement(v1`/queries`, statement, { signs: statement.signs ? 1 : "", ...options })).json())
+    .id;
 }
 
 /** Stops a query on the server, or discards its result. */

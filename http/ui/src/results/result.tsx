@@ -151,7 +151,11 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
   if (error || data) {
     return (
       <Acceptable.Provider value={true}>
-        {error ? <Failure error={error} retry={retry} remedies={waysOut(error, props)} /> : <Finished {...props} {...data!} />}
+        {error ? (
+          <Failure error={error} retry={retry} remedies={waysOut(error, props)} />
+        ) : (
+          <Finished {...props} {...data!} />
+        )}
       </Acceptable.Provider>
     );
   }

@@ -51,6 +51,9 @@ func (x limited) String() string {
 // candidates samples the true values, more finely than any threshold is drawn.
 func (x limited) candidates() (all []float64) {
 	for v := -2.0; v <= 5; v += 0.25 {
+		if v < 0 && x.number > 0 { // a result below a positive limit is not negative
+			continue
+		}
 		if x.sign == "" && v == x.number || x.sign != "" && holdsFor(x.sign, v, x.number) {
 			all = append(all, v)
 		}

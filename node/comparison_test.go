@@ -48,7 +48,7 @@ func TestBinsReadTheSign(t *testing.T) {
 		"SELECT id FROM r WHERE v NOT IN (SELECT 30)":               false,
 		"SELECT AVG(v) FROM r WHERE v > 60":                         true,
 		"SELECT AVG(v) FROM r WHERE v BETWEEN 5 AND 60":             false,
-		"SELECT id FROM r JOIN" + bins + "ON v >= low AND v < high": true,
+		"SELECT id FROM r JOIN" + bins + "ON v >= low AND v < high": false,
 	})
 }
 
@@ -103,7 +103,7 @@ func TestRollupsReadTheSign(t *testing.T) {
 	} {
 		sql := "SELECT COUNT(*) FROM labs WHERE " + condition
 		l.expectLines(sql, "4 read")
-		want := l.sql("SELECT COUNT(id) FROM labs WHERE " + meaning).rows
+		want := l.accepting().sql("SELECT COUNT(id) FROM labs WHERE " + meaning).rows
 		got, err := l.try(planner.Request{SQL: sql, Accept: "limits-as-values,mixed-units"})
 		if err != nil || got.rows != want {
 			t.Errorf("%s: got %s, %v, want %s", sql, got.rows, err, want)

@@ -85,7 +85,7 @@ func (s *execution) findStatus(t *schema.Table, snap *catalog.Snapshot) *viewSta
 			return !in.List && len(snap.SlotsChanged(in.ID, snap.LastRefresh(t.ID).Read)) > 0
 		}
 		if status.lag.All = slices.ContainsFunc(state.Inputs, hasChanged); status.lag.All {
-			status.err = s.explainNotCurrent(t, errs.New(errs.Unavailable, codeViewNotCurrent, "it has been redefined"))
+			status.err = s.explainNotCurrent(t, errNeedsRefresh("it has been redefined"))
 		}
 		return status
 	}
@@ -174,7 +174,7 @@ func (s *execution) computeCurrent(
 		return err
 	})
 	if err == nil && !current.ConvertTo(t) {
-		err = errs.New(errs.Unavailable, codeViewNotCurrent, "its columns have changed since the last refresh")
+		err = errNeedsRefresh("its columns have changed since the last refresh")
 	}
 	if err == nil {
 		return current, nil
@@ -255,11 +255,16 @@ func (s *execution) collectCurrent(refresh *materialize.Refresh, lag summary.Lag
 			size += valueBytes + len(v.S)
 		}
 		if size > maxCurrentBytes {
-			return errs.New(errs.Unavailable, codeViewNotCurrent, "too many of its rows have changed")
+			return errNeedsRefresh("too many of its rows have changed")
 		}
 		current.Rows = append(current.Rows, row)
 		return nil
 	})
+}
+
+func errNeedsRefresh(reason string) error {
+	return errs.New(errs.Unavailable, codeViewNotCurrent, "only a refresh can compute them, because %s", reason).
+		WithHint("run REFRESH MATERIALIZED VIEW")
 }
 
 // explainNotCurrent gives the reason only to the view's owner, since it may quote the query or a value.

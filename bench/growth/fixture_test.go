@@ -2,6 +2,7 @@ package growth_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime"
@@ -15,7 +16,6 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/measure"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // database is a node with the table labs, as assay table create recommends it, and a small table t without any rule.
@@ -114,20 +114,22 @@ func (db database) run(ctx context.Context, sql string) answer {
 	return db.send(ctx, &planner.Request{SQL: sql, Cache: "bypass"})
 }
 
-// send returns the answer of a statement, which it accepts if it is refused as doubtful. Both attempts must be cheap.
+// send returns the answer of a statement, and accepts the doubts for which it is refused. Each attempt must be cheap.
 func (db database) send(ctx context.Context, req *planner.Request) answer {
 	req.Accept = planner.AllMistakes() // the constructs are about cost, and need not make sense
-	first := db.sendOnce(ctx, req)
-	if e := errs.As(first.err); e == nil || e.Code != "doubtful-answer" {
-		return first
+	var mostAllocated uint64
+	for {
+		a := db.sendOnce(ctx, req)
+		mostAllocated = max(mostAllocated, a.allocated)
+		refusal, ok := errors.AsType[*planner.Doubts](a.err)
+		if !ok || strings.Contains(req.Accept, refusal.Warnings[0].Code) {
+			a.allocated = mostAllocated
+			return a
+		}
+		for _, w := range refusal.Warnings {
+			req.Accept += "," + w.Code
+		}
 	}
-	req.Accept = planner.AcceptAll
-	a := db.sendOnce(ctx, req)
-	a.allocated = max(a.allocated, first.allocated)
-	if a.err == nil && a.warnings == "" {
-		a.err = first.err
-	}
-	return a
 }
 
 func (db database) sendOnce(ctx context.Context, req *planner.Request) (a answer) {

@@ -97,7 +97,7 @@ func (sc scheduleCmd) addCommand() *cobra.Command {
 	fl.StringVar(&spec.Cron, "cron", "", "minute, hour, day, month and weekday; or @daily, @every 10m and the like")
 	fl.StringVar(&spec.OnDelivery, "on-delivery", "", "run when a delivery to this table changes")
 	fl.StringVar(&spec.OnPeriodComplete, "on-period-complete", "", "run when all sources of this table have delivered")
-	fl.StringVar(&spec.TimeZone, "tz", "", "time zone of --cron, the statement and file names (default: the platform's)")
+	fl.StringVar(&spec.TimeZone, "tz", "", "zone of --cron, the statement and file names (default: the platform's)")
 	fl.StringVar(&spec.Database, "database", "", "database of unqualified table names")
 	fl.StringVar(&spec.File, "file", "", "write the result to this path or URL on the server, within --export-roots")
 	fl.StringArrayVar(&spec.Notify, "notify", nil, "webhook URL or mail address to tell if the query returns rows")

@@ -21,7 +21,7 @@ type Problem struct {
 	Estimate    *errs.Estimate `json:"estimate,omitempty"` // set for scan-limit-exceeded
 	Quota       *Quota         `json:"quota,omitempty"`    // set for quota-exceeded
 
-	// For a refusal that accept= would end: the warnings that the answer would have, and a statement that is not refused.
+	// For a refusal that accept= would end: the warnings of the answer, and a statement that is not refused.
 	Doubts       []Doubt `json:"doubts,omitempty"`
 	CorrectedSQL string  `json:"corrected_sql,omitempty"`
 

@@ -39,11 +39,8 @@ func Refusal(p *api.Problem) string {
 	}
 
 	text := fmt.Sprintf("failed: %s (%d)\n", p.Code, p.Status) +
-		section("Why", strings.Split(strings.TrimSpace(strings.TrimSuffix(p.Detail, p.CorrectedSQL)), "\n"))
-	if p.CorrectedSQL != "" && p.Hint == "" { // as it is, so that it can be copied
-		text += "\n" + p.CorrectedSQL + "\n"
-	}
-	text += section("What to do", steps)
+		section("Why", strings.Split(strings.TrimSpace(p.Detail), "\n")) +
+		section("What to do", steps)
 	if p.FormResult != nil {
 		text += "\n" + Form(p.FormResult)
 	}

@@ -33,7 +33,7 @@ func TestDialectIsChosenAndKept(t *testing.T) {
 
 func TestOneWarningHeaderForEachCode(t *testing.T) {
 	sql := `SELECT "n"` + strings.Repeat(`, "n"`, 110) + " FROM (SELECT 1 AS n) t"
-	a := newConsortium(t, setup{}).as("steward").expect("POST /v1/sql?format=csv "+sql, 200, "")
+	a := newConsortium(t, setup{}).as("steward").expect("POST /v1/sql?format=csv&accept=quoted-column "+sql, 200, "")
 	if got := a.header.Values(api.WarningHeader); len(got) != 1 {
 		t.Errorf("headers: %q", got)
 	}

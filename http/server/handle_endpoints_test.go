@@ -145,7 +145,10 @@ func TestEndpointWithOwnersRights(t *testing.T) {
 	c.as("file").expect(`PUT /v1/endpoints/e {"run_as":"owner","sql":"SELECT 1"}`, 403, "ALTER ENDPOINT e OWNER TO")
 	c.administer("POST /v1/sql ALTER ENDPOINT e OWNER TO 'the-steward'")
 
-	for expression, status := range map[string]int{"SUM(patient + 0)": 200, "COUNT(JSON_EXTRACT('1', patient))": 422} {
+	for expression, status := range map[string]int{
+		"/* assay_accept=not-a-number */ SUM(patient + 0)": 200, "SUM(patient + 0)": 422,
+		"COUNT(JSON_EXTRACT('1', patient))": 422,
+	} {
 		c.administer(`PUT /v1/endpoints/e {"run_as":"owner","sql":"SELECT ` + expression + ` AS n FROM labs"}`)
 		a := nobody.expect("GET /v1/q/e.json", status, "details are withheld")
 		lacks(a, "somebody")

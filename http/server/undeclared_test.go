@@ -324,9 +324,6 @@ func TestTableEndsWithItsWarnings(t *testing.T) {
 	r := start(t, setup{})
 	r.expect(t, 201, "PUT", january, "value\n<0.5\n1.5\n2.5\n")
 	const path, mean = "/v1/sql?format=table&accept=limits-as-values", "SELECT AVG(value) FROM labs"
-	if a := r.send(t, "POST", "/v1/sql?format=table", mean); !strings.Contains(a.body, "\nSELECT AVG(LIMITS_AS(") {
-		t.Error(a.body)
-	}
 	if a := r.send(t, "POST", path, mean); !strings.Contains(a.body, "(1 row)\nwarning: ") {
 		t.Error(a.body)
 	}

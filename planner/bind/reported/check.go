@@ -83,12 +83,12 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	columns := c.visit(n)
 	c.findings = withoutUnused(c.findings, n, c.budget)
 	c.at = &place{in: columns, use: output}
-	delivered := map[part]bool{}
+	delivered, fields := map[part]bool{}, n.Fields()
 	for i, origins := range columns {
 		for _, o := range origins {
 			if o.base {
 				c.record(o, output, outputName(n, i))
-				c.findings[len(c.findings)-1].isNumber = n.Fields()[i].Type.IsNumeric()
+				c.findings[len(c.findings)-1].isNumber = fields[i].Type.IsNumeric()
 			} else {
 				delivered[o.part] = true
 			}

@@ -6,12 +6,14 @@ SELECT test, COUNT(DISTINCT _subject) FROM labs GROUP BY test;
 -- A group, and a window, for each patient and test.
 -- H02
 SELECT test, COUNT(*), SUM(highest), MAX(results) FROM (
-  SELECT test, COUNT(*) AS results, MAX(value) AS highest FROM labs GROUP BY _subject, test) pairs
+  SELECT test, COUNT(*) AS results, MAX(LIMITS_AS(value, 'limit')) AS highest FROM labs
+  GROUP BY _subject, test) pairs
 GROUP BY test;
 -- H03
-SELECT test, COUNT(earlier), COUNT(CASE WHEN value > earlier THEN 1 END) FROM (
-  SELECT test, value, LAG(value) OVER (PARTITION BY _subject, test ORDER BY taken, value) AS earlier FROM labs
-  WHERE value IS NOT NULL) steps
+SELECT test, COUNT(earlier), COUNT(CASE WHEN later > earlier THEN 1 END) FROM (
+  SELECT test, LIMITS_AS(value, 'limit') AS later,
+    LAG(LIMITS_AS(value, 'limit')) OVER (PARTITION BY _subject, test ORDER BY taken, LIMITS_AS(value, 'limit')) AS earlier
+  FROM labs WHERE value IS NOT NULL) steps
 GROUP BY test;
 -- A join by patient within a range of time, and percentiles in many groups after one.
 -- H04
@@ -19,11 +21,12 @@ SELECT b.code_std, COUNT(*), AVG(b.value_std) FROM labs_standard a
 JOIN labs_standard b ON b._subject = a._subject AND b.taken > a.taken AND b.taken <= a.taken + INTERVAL 7 DAY
 WHERE a.code_std = 'CRP' AND b.code_std IN ('CREA', 'HGB') GROUP BY b.code_std;
 -- H05
-SELECT COUNT(*), SUM(middle), SUM(high) FROM (
-  SELECT MEDIAN(r.value_std) AS middle, PERCENTILE_CONT(r.value_std, 0.9) AS high FROM labs_standard r
+SELECT code_std, COUNT(*), SUM(middle), SUM(high) FROM (
+  SELECT r.code_std, MEDIAN(LIMITS_AS(r.value_std, 'limit')) AS middle,
+    PERCENTILE_CONT(LIMITS_AS(r.value_std, 'limit'), 0.9) AS high FROM labs_standard r
   JOIN (SELECT _subject, MIN(taken) AS first_taken FROM labs_standard WHERE code_std = 'CRP' GROUP BY _subject) f
     ON f._subject = r._subject AND r.taken >= f.first_taken
-  GROUP BY r.code_std, r.sex, r._period) spreads;
+  GROUP BY r.code_std, r.sex, r._period) spreads GROUP BY code_std;
 -- The time of the latest earlier result, by subquery.
 -- H06
 SELECT COUNT(*), COUNT(earlier), SUM(DATEDIFF(taken, earlier)) FROM (
@@ -33,12 +36,14 @@ SELECT COUNT(*), COUNT(earlier), SUM(DATEDIFF(taken, earlier)) FROM (
 -- A group and a window by keys that no source owns, as with shared patient numbers.
 -- H07
 SELECT test, COUNT(*), SUM(highest), MAX(results) FROM (
-  SELECT test, COUNT(*) AS results, MAX(value) AS highest FROM labs GROUP BY taken, test) pairs
+  SELECT test, COUNT(*) AS results, MAX(LIMITS_AS(value, 'limit')) AS highest FROM labs
+  GROUP BY taken, test) pairs
 GROUP BY test;
 -- H08
-SELECT test, COUNT(earlier), COUNT(CASE WHEN value > earlier THEN 1 END) FROM (
-  SELECT test, value, LAG(value) OVER (PARTITION BY born, test ORDER BY taken, value) AS earlier FROM labs
-  WHERE value IS NOT NULL) steps
+SELECT test, COUNT(earlier), COUNT(CASE WHEN later > earlier THEN 1 END) FROM (
+  SELECT test, LIMITS_AS(value, 'limit') AS later,
+    LAG(LIMITS_AS(value, 'limit')) OVER (PARTITION BY born, test ORDER BY taken, LIMITS_AS(value, 'limit')) AS earlier
+  FROM labs WHERE value IS NOT NULL) steps
 GROUP BY test;
 -- Half of the rows have one key.
 -- H09

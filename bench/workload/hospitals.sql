@@ -14,7 +14,8 @@ SELECT COUNT(*), COUNT(DISTINCT _source) FROM labs WHERE test IN ('X093', 'P-x09
 -- A04
 SELECT test, COUNT(*) FROM labs WHERE taken >= '{last} 00:00:00' AND taken < '{last} 23:59:59' GROUP BY test;
 -- A05
-SELECT test, unit, COUNT(*), MIN(value), MAX(value) FROM labs WHERE _source = 'H0004' GROUP BY test, unit;
+SELECT test, unit, COUNT(*), MIN(LIMITS_AS(value, 'limit')), MAX(value) FROM labs
+WHERE _source = 'H0004' GROUP BY test, unit;
 
 -- Charts over time.
 -- A06
@@ -28,8 +29,8 @@ WHERE test = 'WBC' AND taken >= '{recent} 00:00:00' GROUP BY 1 ORDER BY 1;
 -- A09
 SELECT unit, COUNT(*), AVG(value) FROM labs WHERE test = 'X200' AND taken >= '{recent} 00:00:00' GROUP BY unit;
 -- A10
-SELECT YEAR(taken) AS year_taken, QUARTER(taken) AS quarter_taken, COUNT(*), AVG(value_std) FROM labs_standard
-WHERE code_std = 'TSH' GROUP BY 1, 2 ORDER BY 1, 2;
+SELECT YEAR(taken) AS year_taken, QUARTER(taken) AS quarter_taken, COUNT(*), AVG(LIMITS_AS(value_std, 'limit'))
+FROM labs_standard WHERE code_std = 'TSH' GROUP BY 1, 2 ORDER BY 1, 2;
 
 -- Distributions and comparisons of hospitals.
 -- A11

@@ -2,7 +2,7 @@
 
 -- The cookbook: the latest result, the last one before an event, a rise, reference intervals, turnaround and limits.
 -- C01
-SELECT test, COUNT(*), SUM(value) FROM (
+SELECT test, COUNT(*), SUM(LIMITS_AS(value, 'limit')) FROM (
   SELECT test, value FROM labs
   QUALIFY ROW_NUMBER() OVER (PARTITION BY _subject, test ORDER BY taken DESC, result_id DESC) = 1) latest
 GROUP BY test;
@@ -103,10 +103,11 @@ SELECT code_best, COUNT(*) FROM labs_standard GROUP BY 1 ORDER BY 2 DESC, 1;
 
 -- Percentiles in many groups after a join.
 -- P01
-SELECT COUNT(*), SUM(middle), SUM(high) FROM (
-  SELECT s.diagnosis, r.code_std, MEDIAN(r.value_std) AS middle, PERCENTILE_CONT(r.value_std, 0.9) AS high
+SELECT code_std, COUNT(*), SUM(middle), SUM(high) FROM (
+  SELECT s.diagnosis, r.code_std, MEDIAN(LIMITS_AS(r.value_std, 'limit')) AS middle,
+    PERCENTILE_CONT(LIMITS_AS(r.value_std, 'limit'), 0.9) AS high
   FROM labs_standard r JOIN stays s ON s._subject = r._subject AND r.taken >= s.admitted AND r.taken <= s.discharged
-  GROUP BY s.diagnosis, r.code_std) spreads;
+  GROUP BY s.diagnosis, r.code_std) spreads GROUP BY code_std;
 -- EXISTS and NOT EXISTS within a window of time.
 -- P02
 SELECT d.drug, COUNT(*) FROM drugs d WHERE EXISTS (
@@ -134,8 +135,10 @@ SELECT COUNT(*), AVG(ABS(slope)) FROM (
   GROUP BY _subject HAVING COUNT(*) >= 3 AND MAX(elapsed) > MIN(elapsed)) slopes;
 -- Deviations from a mean.
 -- P06
-SELECT r.test, SUM((r.value - m.mean) * (r.value - m.mean)), AVG(ABS(r.value - m.mean))
-FROM labs r JOIN (SELECT test, AVG(value) AS mean FROM labs GROUP BY test) m ON m.test = r.test GROUP BY r.test;
+SELECT r.test, SUM((LIMITS_AS(r.value, 'limit') - m.mean) * (LIMITS_AS(r.value, 'limit') - m.mean)),
+  AVG(ABS(LIMITS_AS(r.value, 'limit') - m.mean))
+FROM labs r JOIN (SELECT test, AVG(LIMITS_AS(value, 'limit')) AS mean FROM labs GROUP BY test) m ON m.test = r.test
+GROUP BY r.test;
 -- ASOF with few rows on its left.
 -- P07
 SELECT COUNT(*), COUNT(r.value_std), AVG(r.value_std)

@@ -10,6 +10,7 @@ import (
 // respell writes the calls of Patients and Hospitals that a rival lacks, or means otherwise, in its own words.
 func respell(sql, engine string) string {
 	for _, call := range []struct{ own, duckDB, clickHouse string }{
+		{"LIMITS_AS(?, 'limit')", "$1", ""}, // they store the limit as the value
 		{
 			"CERTAINLY_ABOVE(?, ?)",
 			"($1 > $2 AND COALESCE(value__comparator, '=') NOT IN ('<', '<=') OR $1 = $2 AND value__comparator = '>')",

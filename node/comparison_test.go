@@ -72,10 +72,7 @@ func TestRulesCompareBareNumbers(t *testing.T) {
 	s.sql("CREATE TABLE listed (id INT)", "INSERT INTO listed VALUES (3)",
 		"CREATE SQL SECURITY DEFINER VIEW extreme AS SELECT id FROM r WHERE v < 5 OR v > 60",
 		"GRANT SELECT ON extreme TO ana")
-	got, err := s.as("ana").try(planner.Request{SQL: "SELECT COUNT(*) FROM extreme", Accept: "limits-as-values"})
-	if err != nil || got.rows != "0" || !strings.Contains(got.warnings, "limits-as-values") {
-		t.Errorf("a view with its owner's rights gives %q, %q, %v", got.rows, got.warnings, err)
-	}
+	s.as("ana").expectSound(map[string]string{"SELECT id FROM extreme": "1 | 5"}) // a view is a query, and no rule
 
 	// The rule of one role also says in which rows the other role's reader gets the note.
 	s.sql("CREATE ROLE notes", "GRANT SELECT ON r TO notes", "CREATE ROLE wide", "GRANT SELECT (id, v) ON r TO wide",

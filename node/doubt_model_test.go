@@ -416,7 +416,8 @@ func TestRefusalsAgainstAModel(t *testing.T) {
 				if asked.bare != nil && asked.bare(ids) && accepted.warnings == "" {
 					t.Errorf("seed %d: bare cells have no warning: %s", seed, asked.sql)
 				}
-				if asked.doubtful(ids) {
+				losesUnits := strings.HasPrefix(way.name, "into") && strings.Contains(accepted.warnings, "mixed-units")
+				if asked.doubtful(ids) || losesUnits && asked.bare != nil && asked.bare(ids) {
 					doubtful++
 					if code == "" {
 						t.Errorf("seed %d: a wrong figure passes %s: %s", seed, way.name, asked.sql)

@@ -48,6 +48,10 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 			"SELECT COUNT(*) FROM labs WHERE test = 'CRP' AND CERTAINLY_ABOVE(value, 2)", "1",
 		},
 		{
+			"SELECT MAX(value) FROM labs WHERE test = 'CRP'", "CRP has 1 reported limit",
+			"SELECT MAX(value), PERCENTILE_SIGN(value, 1) FROM labs WHERE test = 'CRP'", "5.0,<=",
+		},
+		{
 			"SELECT MAX(value) FROM labs WHERE test = 'PROT'", "PROT has 1 word with digits",
 			"SELECT MAX(value), COUNT(value__text) AS words_left_out FROM labs WHERE test = 'PROT'", "1.0,1",
 		},
@@ -62,6 +66,11 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 
 	if _, text := s.refusalOf("SUMMARIZE SELECT value FROM labs WHERE test = 'GLU'"); !strings.Contains(text, "has 1 ") {
 		t.Errorf("rows that are read several times count several times: %s", text)
+	}
+
+	const correlation = "SELECT CORR(a.value, b.value) FROM labs a, labs b WHERE a.test = 'K' AND b.test = 'GLU'"
+	if _, text := s.refusalOf(correlation); !strings.Contains(text, "GLU has") {
+		t.Errorf("the sound test is blamed: %s", text)
 	}
 
 	doubts, _ := s.refusalOf("SELECT test, AVG(value) FROM labs GROUP BY test")
@@ -94,6 +103,12 @@ func TestHalfMappedTestIsRefused(t *testing.T) {
 		t.Error(text)
 	}
 	s.expect(mean+"'inr'", "1", "unmapped-results")
+
+	s.refusalOf("SELECT code_std, COUNT(*) FROM labs_standard GROUP BY 1")
+	s.sql("SELECT code_std, unit, COUNT(*) FROM labs_standard GROUP BY 1, 2", "SELECT DISTINCT code_std FROM labs_standard",
+		"SELECT code_best, COUNT(*) FROM labs_standard GROUP BY 1",
+		"SELECT code_std, COUNT(*) FROM labs_standard WHERE test <> 'GLU' GROUP BY 1",
+		addMapping+"(NULL, 'NEW', 'mmol/l', NULL, NULL, 'new', 'mmol/L', NULL, NULL)") // which needs no factor
 }
 
 func TestNoWriteStoresADoubtfulFigure(t *testing.T) {
@@ -103,6 +118,8 @@ func TestNoWriteStoresADoubtfulFigure(t *testing.T) {
 		"CREATE TABLE kept AS " + mixedMean,
 		"CREATE TABLE kept AS SELECT id / value AS ratio FROM labs WHERE test = 'CRP'",
 		"CREATE MATERIALIZED VIEW kept AS " + mixedMean,
+		"CREATE TABLE kept AS SELECT test, value FROM labs", // no later mean of it could be checked
+		"CREATE MATERIALIZED VIEW kept AS SELECT test, value FROM labs",
 		"INSERT INTO means " + mixedMean,
 		"UPDATE labs SET id = id / value WHERE test = 'CRP'",
 		"DELETE FROM labs WHERE test = 'GLU' AND value > 50",

@@ -27,6 +27,7 @@ type Doubts struct {
 	Warnings  []Warning // what the answer would say if it were accepted
 	Facts     []string  // the tests and counts behind each of them, or ""
 	Corrected string    // a statement that is not refused, or ""
+	Assumes   string    // what that takes for granted, such as "leaves the words out", or ""
 
 	accepts  []string // the codes that are accepted already, and those of Warnings
 	findings []correction.Finding
@@ -64,15 +65,26 @@ func (d *Doubts) refusal() error {
 		reasons = append(reasons, reason)
 	}
 
-	codes := strings.Join(d.accepts, ",")
+	codes := d.Codes()
 	e := errs.New(errs.Meaning, "doubtful-answer", "the answer is doubtful (SET assay_accept = '%s' accepts it): %s",
 		codes, strings.Join(reasons, "; and ")).
 		WithHint("change the query, or begin it with /* assay_accept=%s */", codes)
 	e.Cause = d
 	if d.Corrected != "" {
-		e.Detail, e.Hint = e.Detail+". Run this instead: "+d.Corrected, ""
+		e.Detail, e.Hint = e.Detail+". "+d.Offer(), ""
 	}
 	return e
+}
+
+// Codes returns the list under which the statement would not be refused.
+func (d *Doubts) Codes() string { return strings.Join(d.accepts, ",") }
+
+// Offer returns the sentence that ends in the corrected statement.
+func (d *Doubts) Offer() string {
+	if d.Assumes == "" {
+		return "Run this instead: " + d.Corrected
+	}
+	return "Run this instead (it " + d.Assumes + "): " + d.Corrected
 }
 
 // addFinding records a doubt about a figure that holds, with the counts of its rows.
@@ -124,9 +136,9 @@ func (s *execution) withCorrection(err error, q sqlparse.Query) error {
 		return err
 	}
 
-	for _, text := range correction.Proposals(s.req.SQL, s.options, q, d.findings) {
-		if s.wouldAnswer(text) {
-			d.Corrected = text
+	for _, p := range correction.Proposals(s.req.SQL, s.options, q, d.findings) {
+		if s.wouldAnswer(p.SQL) {
+			d.Corrected, d.Assumes = p.SQL, strings.Join(p.Assumptions, "; it ")
 			return d.refusal()
 		}
 	}

@@ -88,7 +88,7 @@ func firstMistake(raised []expr.Warning, refused []string) error {
 // mistakeError puts the corrected statement, if there is one, at the end of the hint, where it is easy to copy.
 func mistakeError(code, detail, hint, correctedSQL string) *errs.Error {
 	w := Warning{Code: code, Message: strings.TrimSuffix(detail+"; "+hint, "; ")}
-	cause := &Doubts{Warnings: []Warning{w}, Facts: []string{""}, Corrected: correctedSQL}
+	cause := &Doubts{Warnings: []Warning{w}, Facts: []string{""}, Corrected: correctedSQL, accepts: []string{code}}
 
 	accept := "SET " + acceptVariable + " = '" + code + "' runs it as it is"
 	if hint == "" {

@@ -156,6 +156,11 @@ func TestDoubtfulAnswersReachEveryClient(t *testing.T) {
 	if _, err := c.lines(mean); !strings.Contains(fmt.Sprint(err), "SET assay_accept = 'mixed-units'") {
 		t.Errorf("a MySQL client gets %v", err)
 	}
+	long := mean + strings.Repeat(" AND test <> 'other'", 30)
+	if _, err := c.lines(long); !strings.HasSuffix(fmt.Sprint(err), "a statement to run instead") {
+		t.Errorf("a C client would get half a statement: %v", err)
+	}
+	c.mentions("AND test <> 'other' GROUP BY unit", "SHOW ERRORS")
 	for _, statement := range []string{"SET assay_accept = 'mixed-units'", mean, "ROLLBACK"} {
 		c.text(statement)
 	}

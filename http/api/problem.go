@@ -24,6 +24,7 @@ type Problem struct {
 	// For a refusal that accept= would end: the warnings of the answer, and a statement that is not refused.
 	Doubts       []Doubt `json:"doubts,omitempty"`
 	CorrectedSQL string  `json:"corrected_sql,omitempty"`
+	Assumes      string  `json:"assumes,omitempty"` // what CorrectedSQL takes for granted
 
 	*FormResult // set if a multi-file form failed
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -121,10 +122,26 @@ func (c *connection) sendError(err error) {
 		message += " (" + p.Hint + ")"
 	}
 
-	message = strings.ToValidUTF8(fmt.Sprintf("%.2000s", message), "?")
+	message = strings.ToValidUTF8(fmt.Sprintf("%.8000s", message), "?")
 	c.conditions = nil
 	c.addCondition("Error", code.Errno, message)
+	if d, ok := errors.AsType[*planner.Doubts](err); ok && d.Corrected != "" && len(message) > maxClientMessageBytes {
+		message = shortRefusal(d)
+	}
 	c.wire.Error(code.Errno, code.SQLState, message)
+}
+
+// maxClientMessageBytes is how much of a message the C clients keep: MYSQL_ERRMSG_SIZE, less the final zero.
+const maxClientMessageBytes = 511
+
+// shortRefusal has a corrected statement whole or not at all, since half of one might run without its last conditions.
+func shortRefusal(d *planner.Doubts) string {
+	finding, _, _ := strings.Cut(cmp.Or(d.Facts[0], d.Warnings[0].Message), "; ")
+	start := fmt.Sprintf("the answer is doubtful (SET assay_accept = '%s' accepts it): %.150s. ", d.Codes(), finding)
+	if whole := start + d.Offer(); len(whole) <= maxClientMessageBytes {
+		return whole
+	}
+	return start + "SHOW ERRORS has the details, and a statement to run instead"
 }
 
 func (c *connection) placeholders(err error, p *api.Problem) *strings.Replacer {

@@ -2,7 +2,6 @@ package drift
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -44,12 +43,10 @@ func (c Change) SuggestsUnit(fewPatients bool) bool {
 	return apart && (ratio >= ofManyUnits || ratio >= ofNarrowTest && isNarrow)
 }
 
-var smallLiter = regexp.MustCompile(measure.SmallLiter)
-
 // canonical gives the two spellings of the liter one key.
 func (k Key) canonical() Key {
 	if strings.Contains(k.Unit, "l") && !strings.HasSuffix(k.Unit, "L") {
-		k.Unit = smallLiter.ReplaceAllString(k.Unit, "${1}L")
+		k.Unit = measure.WithCapitalLiter(k.Unit)
 	}
 	return k
 }

@@ -140,7 +140,7 @@ func (st *statement) checkUses(n logical.Node, output reported.Use) (_ logical.N
 		}
 		st.raise(units.Check(plain, ofUnits, st.totals.units, st.companions))
 		if st.onDoubt != nil { // nearly every query could leave some out
-			st.raise(units.Unmapped(plain, st.env.Budget()))
+			st.raise(units.Unmapped(plain, st.totals.units, st.env.Budget()))
 		}
 	}
 	if st.totals.companions && st.companions.mayHold != nil {

@@ -60,6 +60,13 @@ func TestProposals(t *testing.T) {
 		{"SELECT m FROM (SELECT AVG(value) m FROM t WHERE value < 0.5) x", limits, []string{
 			"SELECT m FROM (SELECT AVG(LIMITS_AS(value, 'half')) m FROM t WHERE CERTAINLY_BELOW(value, 0.5)) x",
 		}},
+		{"SELECT MAX(value), PERCENTILE_CONT(value, 0.9) FROM t", limits, []string{
+			"SELECT MAX(value), PERCENTILE_CONT(value, 0.9), PERCENTILE_SIGN(value, 1), PERCENTILE_SIGN(value, 0.9) FROM t",
+		}},
+		{"SELECT CASE WHEN value > 90 THEN 1 ELSE 2 END FROM t WHERE NOT (value > 70)", limits, nil},
+		{"SELECT COUNT(*) FROM t WHERE value > 1", words, []string{
+			"SELECT COUNT(*) FROM t WHERE value > 1 AND value__text IS NULL",
+		}},
 		{"SELECT id FROM t ORDER BY value LIMIT 1", words, []string{
 			"SELECT id FROM t WHERE value__text IS NULL ORDER BY value LIMIT 1",
 		}},
@@ -68,7 +75,11 @@ func TestProposals(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := correction.Proposals(c.sql, sqlparse.Options{}, stmt.(sqlparse.Query), []correction.Finding{c.finding})
+		var got []string
+		findings := []correction.Finding{c.finding}
+		for _, p := range correction.Proposals(c.sql, sqlparse.Options{}, stmt.(sqlparse.Query), findings) {
+			got = append(got, p.SQL)
+		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s\n got %q\nwant %q", c.sql, got, c.want)
 		}

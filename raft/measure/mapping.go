@@ -96,7 +96,7 @@ func (r *Row) flaw(canonical func(string) string) string {
 		return "a row has no test"
 	case r.Code == "":
 		return r.key() + " has no code"
-	case r.Factor.Null && r.Divisor == nil && r.Unit != r.StandardUnit:
+	case r.Factor.Null && r.Divisor == nil && WithCapitalLiter(r.Unit) != WithCapitalLiter(r.StandardUnit):
 		return r.key() + " changes its unit, so it needs a factor or a divisor"
 	case !r.Factor.Null && r.Factor.Compare(schema.Value{Type: r.Factor.Type}) <= 0:
 		return r.key() + " needs a factor above 0"

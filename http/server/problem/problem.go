@@ -133,7 +133,7 @@ func describe(err error) api.Problem {
 	}
 
 	if d, ok := errors.AsType[*planner.Doubts](err); ok {
-		p.CorrectedSQL = d.Corrected
+		p.CorrectedSQL, p.Assumes = d.Corrected, d.Assumes
 		for i, w := range d.Warnings {
 			p.Doubts = append(p.Doubts, api.Doubt{Code: w.Code, Message: w.Message, Found: d.Facts[i]})
 		}

@@ -21,6 +21,7 @@ const (
 // Rows are the doubtful rows on their way up a plan.
 type Rows struct {
 	Used     bool // a condition, an aggregate or a top N has read the doubted value
+	Grouped  bool // it is a key of groups that are aggregated
 	Hidden   bool // a view with its owner's rights does not show all of them as they are
 	borrowed bool // they have passed such a view
 
@@ -256,7 +257,9 @@ func anyOf(terms []expr.Expr) expr.Expr {
 
 // aggregate lets each row stand for its group, so that conditions on the keys still apply.
 func (r *Rows) aggregate(n *logical.Aggregate) {
-	affectsAll := r.Used || r.trustOf(n.Keys...) == doubted
+	isKey := r.trustOf(n.Keys...) == doubted
+	r.Grouped = r.Grouped || isKey && len(n.Calls) > 0
+	affectsAll := r.Used || isKey
 	var guards []expr.Expr // as in AVG(value) FILTER (WHERE test = 'CHOL')
 	for _, call := range n.Calls {
 		for _, arg := range call.Args {

@@ -49,6 +49,7 @@ type finding struct {
 	at   *place
 
 	isNumber bool // it is an output column of that type
+	isOrder  bool // it decides which rows a top N or a window takes
 }
 
 // isFigure reports whether a limit or word can make a computed figure wrong. A cell that leaves without its sign or
@@ -103,6 +104,7 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 		return !f.base || f.role != schema.ComparatorRole || delivered[f.part] || output == Deferred
 	})
 	for i, f := range unshown {
+		unshown[i].isOrder = true
 		unshown[i].name, _ = schema.SplitCompanionName(f.scan.Table.Columns[f.column].Name)
 	}
 
@@ -246,7 +248,7 @@ func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {
 		column := n.FirstCallColumn() + i
 		at := place{node: n, in: in, call: &n.Calls[i], column: 1 + column}
 		out[column] = c.visitCall(at, call.Spec.Name, call.Args)
-		if isPercentile(call.Spec.Name) {
+		if name := call.Spec.Name; isPercentile(name) || name == "min" || name == "max" { // the percentiles 0 and 1
 			c.findings = append(c.findings[:known], slices.DeleteFunc(c.findings[known:], isSigned)...)
 		}
 	}

@@ -11,8 +11,7 @@ import (
 // ReadSigns gives each comparison of a resolved plan the signs of its operands. One that it leaves alone compares the
 // bare numbers, and Check doubts it wherever a sign would matter.
 //
-// It stops at a Barrier. A row policy, or a view with its owner's rights, decides what a reader may see, and must not
-// begin to show rows that it has hidden.
+// It stops at a row policy, which must not begin to show rows that it has hidden.
 func ReadSigns(n logical.Node, tables Tables) logical.Node {
 	s := signReader{tracer{tables: tables, role: schema.ComparatorRole}}
 	return s.visit(n)
@@ -22,7 +21,7 @@ func ReadSigns(n logical.Node, tables Tables) logical.Node {
 type signReader struct{ known tracer }
 
 func (s *signReader) visit(n logical.Node) logical.Node {
-	if _, restricts := n.(*logical.Barrier); restricts {
+	if b, ok := n.(*logical.Barrier); ok && b.View == "" {
 		return n
 	}
 	n = logical.MapInputs(n, s.visit)

@@ -54,6 +54,9 @@ func (f finding) advice() string {
 			"column, store AS_REPORTED(%s) as text, or compute with LIMITS_AS(%[2]s, 'half')", companion, value)
 	case f.use == Returned:
 		return fmt.Sprintf("are not shown as such; select AS_REPORTED(%s), or %s as well", value, companion)
+	case f.isOrder:
+		return fmt.Sprintf("%s in the order; order by LIMITS_AS(%s, 'limit'), or select %s as well",
+			effect, value, companion)
 	case f.use == grouped:
 		return fmt.Sprintf("%s; group by AS_REPORTED(%s), or by %s as well", effect, value, companion)
 	case f.use == compared && f.role == schema.ComparatorRole:

@@ -21,7 +21,7 @@ const (
 	combined   verb = "combined" // or compared, with a value of another row
 	grouped    verb = "grouped"
 	returned   verb = "returned"
-	listed     verb = "listed" // returned, but it is a figure of a group or enters a recursion
+	listed     verb = "listed" // returned, but it is a figure of a group, or no later figure of it could be checked
 )
 
 func (v verb) leaves() bool { return v == returned || v == listed }
@@ -143,7 +143,7 @@ func Check(
 	c.companions, c.budget = companions, companions.Budget()
 	out := c.visit(n)
 	c.checkComparisons(out)
-	if c.iterates = output == reported.Iterated; output != reported.Deferred {
+	if c.feedsFigures = output == reported.Iterated || output == reported.Stored; output != reported.Deferred {
 		c.checkColumns(nil, out)
 	}
 	for _, origins := range out.columns {
@@ -173,15 +173,16 @@ func Check(
 				continue
 			}
 			d := doubt.Doubt{Code: doubt.MixedUnits, Message: messageOf(m), Minor: how != aggregated && how != compared}
-			d.Minor = d.Minor || d.Message == borrowedMessage // a dry run must not tell what the view computes
-			if how != returned {
-				d.Figure = c.figure(n, m.of)
-			}
-			d.Test = doubt.Deferred(func() doubt.Test {
+			alike := func() []mixture {
 				c.budget.Charge(len(c.mixtures))
 				isOther := func(other mixture) bool { return other.verb != how || messageOf(other) != d.Message }
-				return c.test(n, slices.DeleteFunc(slices.Clone(c.mixtures), isOther))
-			})
+				return slices.DeleteFunc(slices.Clone(c.mixtures), isOther)
+			}
+			d.Minor = d.Minor || d.Message == borrowedMessage // a dry run must not tell what the view computes
+			if how != returned {
+				d.Figure = c.figure(n, m.of, alike)
+			}
+			d.Test = doubt.Deferred(func() doubt.Test { return c.test(n, alike()) })
 			doubts, isRaised[d.Message] = append(doubts, d), true
 		}
 	}
@@ -228,7 +229,7 @@ func (c *checker) checkColumns(n logical.Node, in rows) {
 		for _, o := range origins {
 			if o.role == value && o.from != uniform {
 				how := returned
-				if o.from == checked || c.iterates {
+				if o.from == checked || c.feedsFigures {
 					how = listed
 				}
 				c.doubt(mixture{origin: o, verb: how, at: at}, known)

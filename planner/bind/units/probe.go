@@ -126,24 +126,41 @@ func (c *checker) testAll(root logical.Node, list []mixture) (_ doubt.Test, earl
 	}), doubt.EndEarly(ways)
 }
 
-// figure names the columns of some results, and counts their rows by test and unit.
-func (c *checker) figure(root logical.Node, r *results) *doubt.Figure {
+// figure names the columns of some results, and counts the rows of their mixtures by test and unit.
+func (c *checker) figure(root logical.Node, first *results, mixtures func() []mixture) *doubt.Figure {
 	name := func(column int) string {
 		if column < 0 {
 			return ""
 		}
-		return r.node.Fields()[column].Name
+		return first.node.Fields()[column].Name
 	}
 	tally := func() logical.Node {
-		return doubt.Tally(doubt.Follow(root, c.budget, func(n logical.Node) *doubt.Rows {
-			if !r.beginAt(n) {
-				return nil
+		var ways []*doubt.Rows
+		seen := map[results]bool{}
+		for _, m := range mixtures() {
+			for _, r := range []*results{m.of, m.partner.of} {
+				if r != nil && !seen[*r] && len(seen) < maxTallied {
+					ways, seen[*r] = append(ways, c.withLabels(root, r)...), true
+				}
 			}
-			rows, unit := doubt.Where(n, "is not null", r.Value), doubt.Label(n, r.unitColumn())
-			return doubt.NewRows(r.table, rows, []int{r.Value}, doubt.Label(n, r.Test), withCapitalLiter(unit))
-		}))
+		}
+		return doubt.Tally(ways)
 	}
-	return &doubt.Figure{Value: name(r.Value), Test: name(r.Test), Unit: name(r.unitColumn()), Tally: tally}
+	return &doubt.Figure{Value: name(first.Value), Test: name(first.Test), Unit: name(first.unitColumn()), Tally: tally}
+}
+
+// maxTallied bounds the scans whose rows a refusal counts.
+const maxTallied = 8
+
+// withLabels follows the rows of some results that have a value. They carry their test and unit.
+func (c *checker) withLabels(root logical.Node, r *results) []*doubt.Rows {
+	return doubt.Follow(root, c.budget, func(n logical.Node) *doubt.Rows {
+		if !r.beginAt(n) {
+			return nil
+		}
+		rows, unit := doubt.Where(n, "is not null", r.Value), doubt.Label(n, r.unitColumn())
+		return doubt.NewRows(r.table, rows, []int{r.Value}, doubt.Label(n, r.Test), withCapitalLiter(unit))
+	})
 }
 
 // rowsAt returns the rows that a site reads. All sites of a node share them, and so the origins of their operands.

@@ -13,12 +13,12 @@ import (
 )
 
 type checker struct {
-	tables     map[*schema.Table]Meaning
-	companions reported.Tables
-	budget     *steps.Budget
-	mixtures   []mixture
-	inputs     map[logical.Node]*rows // see rowsAt
-	iterates   bool                   // the output is the rows of a recursion
+	tables       map[*schema.Table]Meaning
+	companions   reported.Tables
+	budget       *steps.Budget
+	mixtures     []mixture
+	inputs       map[logical.Node]*rows // see rowsAt
+	feedsFigures bool                   // the output is stored, or the rows of a recursion
 
 	viewDepth  int                   // how many views with their owners' rights enclose the visited node
 	borrowed   map[logical.Node]bool // the nodes within such views

@@ -69,6 +69,17 @@ func (v standardView) all(rows logical.Node) *doubt.Rows {
 	return doubt.NewRows(v.table, rows, slices.Concat(v.labels, v.numbers, []int{v.code}))
 }
 
+// units returns the view's rows, to find out what becomes of their delivered units.
+func (v standardView) units(m Meaning) *doubt.Rows {
+	columns := []int{slices.Index(v.Names, measure.BestUnitColumn)}
+	for _, r := range m.Results {
+		if r.Unit >= 0 {
+			columns = append(columns, slices.Index(v.Names, v.table.Columns[r.Unit].Name))
+		}
+	}
+	return doubt.NewRows(v.table, v.Project, slices.DeleteFunc(columns, func(c int) bool { return c < 0 }))
+}
+
 // ofUnknownTests returns the unmapped results that may be of any code.
 func (v standardView) ofUnknownTests() *doubt.Rows {
 	return v.all(doubt.Where(v.unmapped(), "is null", v.likely))
@@ -86,8 +97,15 @@ func (v standardView) ofKnownTests() *doubt.Rows {
 // Unmapped returns doubts if a condition or aggregate reads a standard column, and so skips the results for which that
 // is NULL. A figure of a test that is mapped in only some of its units is wrong. A test that is not mapped at all may
 // be of any code, which is worth a warning, unless that would tell what a view with its owner's rights leaves out.
-func Unmapped(root logical.Node, budget *steps.Budget) (doubts []doubt.Doubt) {
+func Unmapped(root logical.Node, tables map[*schema.Table]Meaning, budget *steps.Budget) (doubts []doubt.Doubt) {
 	ways := followViews(root, budget, func(v standardView) *doubt.Rows { return v.all(v.unmapped()) })
+	if slices.ContainsFunc(ways, func(r *doubt.Rows) bool { return r.Grouped }) {
+		// The group of a code lacks its unmapped results, unless those would be in groups of their own units anyway.
+		byUnit := followViews(root, budget, func(v standardView) *doubt.Rows { return v.units(tables[v.table]) })
+		for i, r := range ways {
+			r.Grouped = r.Grouped && !byUnit[i].Grouped
+		}
+	}
 	among := func(list []*doubt.Rows, counts func(*doubt.Rows) bool) (out []*doubt.Rows) {
 		for i, r := range list {
 			if counts(ways[i]) {
@@ -111,7 +129,7 @@ func Unmapped(root logical.Node, budget *steps.Budget) (doubts []doubt.Doubt) {
 	}
 
 	const advice = "; assay measure unmapped lists them, and so does the condition code_std IS NULL"
-	isUsed := func(r *doubt.Rows) bool { return r.Used }
+	isUsed := func(r *doubt.Rows) bool { return r.Used || r.Grouped }
 	if slices.ContainsFunc(ways, isUsed) {
 		tally := func() logical.Node {
 			return doubt.Tally(among(followViews(root, budget, standardView.ofKnownTests), isUsed))

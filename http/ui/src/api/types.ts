@@ -11,6 +11,7 @@ export interface Problem {
   /** Why a figure was refused, and a statement that would not be. */
   doubts?: { code: string; message: string; found?: string }[];
   corrected_sql?: string;
+  assumes?: string;
 }
 
 /** What becomes of one column of a file with a new header. */

@@ -288,6 +288,7 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
           ...remediesFor({ scope, question, onChange }),
           [TIED]: tieRemedies({ scope, question, onChange }, tied),
         }}
+        table={scope.table}
         check={checkTies}
         kept={{ cohort_version: scope.cohort?.version?.toString() }}
         origins={testOrigin(scope)}

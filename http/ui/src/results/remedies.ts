@@ -6,6 +6,11 @@ import { linkTo, navigate, setParams } from "../state/route";
 import { completeText, expectationText } from "../text/hospitals";
 import { warningText } from "../text/names";
 
+/** Leads to the mapping of a table's units, if the reader may change it. */
+export const mapRemedy = (table?: Pick<Table, "name" | "database" | "measure">): Remedy | false =>
+  !!table?.measure &&
+  manages(table) && [warningText.mapUnits, () => navigate(linkTo("tests", { table: table.name, tab: "units" }))];
+
 /**
  * Adds the remedies that any page can offer to its own. `keep` narrows the page to some hospitals: the server cannot
  * leave out those whose deliveries it may not name to the reader, and would keep none if all owe the latest month.
@@ -17,8 +22,8 @@ export function usualRemedies(
   keep?: (hospitals: string[]) => void,
 ): Remedies {
   const table = used.find(takesDeliveries);
-  const open = (screen: string, tab?: string) => () => navigate(linkTo(screen, { table: table?.name, tab }));
-  const map: Remedy | false = !!table?.measure && manages(table) && [warningText.mapUnits, open("tests", "units")];
+  const open = (screen: string) => () => navigate(linkTo(screen, { table: table?.name }));
+  const map = mapRemedy(table);
   const named = warnings.some(({ code, message }) => code === "incomplete" && /^\d/.test(message));
   const someComplete = named && !warnings.some(({ message }) => message.startsWith("0 of"));
   const alone = warnings.some(({ message }) => message.startsWith("0 of 1 "));

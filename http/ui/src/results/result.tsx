@@ -37,7 +37,7 @@ import { Download, nameOf } from "./download";
 import { headingIn, PAGE_ROWS, SortedGrid } from "./grid";
 import { PlanTree } from "./plan";
 import { QueryProgress } from "./progress";
-import { usualRemedies } from "./remedies";
+import { mapRemedy, usualRemedies } from "./remedies";
 import { Sharing } from "./sharing";
 import { useSorting } from "./sorting";
 import { Summary } from "./summary";
@@ -56,6 +56,8 @@ interface Props extends ChartOptions {
   /** The statement without that LIMIT. */
   unlimited?: string;
   remedies?: Remedies;
+  /** What the statement asks of. A refused one does not say which tables it has read. */
+  table?: Parameters<typeof mapRemedy>[0];
   /** Runs the statement that the server proposes in place of a refused one. */
   onCorrect?(sql: string): void;
   onKeep?(hospitals: string[]): void;
@@ -169,10 +171,12 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
 }
 
 /** The remedies for a refused figure. */
-function waysOut(error: unknown, { remedies = {}, onCorrect }: Props): Remedy[] {
-  const { doubts = [], corrected_sql } = problemOf(error);
-  if (onCorrect && corrected_sql) return [[refusalText.correct, () => onCorrect(corrected_sql)]];
-  return unique(doubts.map(({ code }) => code)).flatMap((code) => offeredFor(code, remedies));
+function waysOut(error: unknown, { remedies = {}, onCorrect, table }: Props): Remedy[] {
+  const { doubts = [], corrected_sql, assumes } = problemOf(error);
+  if (onCorrect && corrected_sql) return [[refusalText.correct(assumes), () => onCorrect(corrected_sql)]];
+  const codes = unique(doubts.map(({ code }) => code));
+  const map = codes.some((code) => ["mixed-units", "unmapped-results"].includes(code)) && mapRemedy(table);
+  return [...codes.flatMap((code) => offeredFor(code, remedies)), ...(map ? [map] : [])];
 }
 
 function effort(query: Query): string {

@@ -20,7 +20,7 @@ export const refusalText = {
     "bare-identifier": "There is no answer, because it would take patients of different hospitals for one.",
   } as Record<string, string | undefined>,
   accept: "Show it anyway",
-  correct: "Run the corrected statement",
+  correct: (assumes?: string) => `Run the corrected statement${assumes ? `, which ${assumes}` : ""}`,
   help: "Read what to do",
 };
 
@@ -28,7 +28,7 @@ export const warningText = {
   byCode: {
     "mixed-units": "This mixes results in different units, so its numbers cannot be trusted.",
     "unmapped-results": "Some results are left out, because their test or unit has no standard yet.",
-    "limits-as-values": 'Some results are limits, such as "<0.5". They are taken as if they were that number.',
+    "limits-as-values": 'Some results are limits, such as "<0.5". Charts and sorting take them as that number.',
     "words-as-null": 'Some results are words, such as "pending". They are taken as having no value.',
     "bare-identifier": "Hospitals use the same patient numbers, so this takes different people for one.",
     "masked-column": "Some columns were masked, or read as pseudonyms.",

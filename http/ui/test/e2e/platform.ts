@@ -139,7 +139,7 @@ platformStory("a warning leads to standard units, and sharing says who is left o
 
   await p.go("Ask");
   await askForLowGlucose(p);
-  await p.see("mixes results in different units");
+  await p.see("There is no answer, because it would mix results in different units");
   await p.inspect("ask-warned");
   await p.click("Map tests and units");
   await p.click("Create the mapping table and view");

@@ -86,8 +86,8 @@ export function sourcesNamedIn(sql: string): string[] {
 export const namesHospitals = ({ sql, filters = [] }: Statement) =>
   sourcesNamedIn(sql).length > 0 || filters.some(({ column, values }) => column === "_source" && values?.length);
 
-/** The codes of all doubts about results, for a statement whose figures nobody reads. */
-export const ALL_DOUBTS = "mixed-units,limits-as-values,words-as-null,unmapped-results";
+/** The codes of all doubts about the data, for a statement that only lists it or fits a page to it. */
+export const ALL_DOUBTS = "mixed-units,limits-as-values,words-as-null,unmapped-results,bare-identifier,not-copied";
 
 /** Writes what a reader has accepted into the SQL, so that a card, an endpoint or an alert that is saved keeps it. */
 export const accepting = (sql: string, codes = "") =>

@@ -1,6 +1,7 @@
 import { sleep } from "./http";
 import { me } from "./me";
 import { selectRows } from "./sql";
+import { ALL_DOUBTS } from "./statement";
 import type { Statement } from "./types";
 
 const AT_ONCE = 3;
@@ -30,7 +31,7 @@ export const outOfTurn = <T>(abort: AbortSignal, task: () => Promise<T>) =>
 
 /** Runs a small query with which the console learns about the data. */
 export const probe = async (statement: Statement, abort = new AbortController().signal) =>
-  (await inTurn(abort, () => selectRows(statement, abort))).rows;
+  (await inTurn(abort, () => selectRows({ accept: ALL_DOUBTS, ...statement }, abort))).rows;
 
 const KEPT_MS = 60_000;
 const recent = new Map<string, Promise<unknown>>();

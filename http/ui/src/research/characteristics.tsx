@@ -2,7 +2,6 @@
 
 import type { Cohort, CohortQueries } from "../api/cohorts";
 import { selectRows } from "../api/sql";
-import { ALL_DOUBTS } from "../api/statement";
 import { inTurn, probe } from "../api/turns";
 import type { Warning } from "../api/types";
 import { eventTime, freeName, signOf } from "../ask/question";
@@ -174,7 +173,7 @@ function dictionaryOf(props: Props, cohort: Described) {
 /** Warns of the columns in which a patient has several values with an equal claim to be taken. */
 async function tiesOf({ description, cohorts }: Props, cohort: Described, abort: AbortSignal): Promise<Warning[]> {
   const sql = tiesSQL(description, cohort);
-  return (sql ? await probe({ sql, accept: ALL_DOUBTS }, abort) : []).map(([column, patients]) => ({
+  return (sql ? await probe({ sql }, abort) : []).map(([column, patients]) => ({
     code: TIED,
     message: text.tied(cohorts.length > 1 ? `${cohort.title}, ${column}` : column!, Number(patients)),
   }));

@@ -6,6 +6,7 @@ import { type Cohort, queriesOf, type SavedCohort } from "../api/cohorts";
 import { call, read, v1 } from "../api/http";
 import { createsIn, studyTitle } from "../api/me";
 import { selectRows } from "../api/sql";
+import { ALL_DOUBTS } from "../api/statement";
 import { unique } from "../lib/lists";
 import { StudyNote, studyOf } from "../names/study";
 import { ShownSQL } from "../results/shown";
@@ -261,7 +262,7 @@ const shortSubject = (subject: string) => subject.replace(/([0-9a-f]{8})[0-9a-f]
 
 async function listPatients(table: string, cohort: Cohort) {
   const { sql } = await queriesOf(cohort, table);
-  const { rows } = await selectRows({ sql: `${sql} ORDER BY 1 LIMIT ${MAX_LISTED}` });
+  const { rows } = await selectRows({ sql: `${sql} ORDER BY 1 LIMIT ${MAX_LISTED}`, accept: ALL_DOUBTS });
   openDialog(
     text.firstPatients,
     <>

@@ -290,14 +290,15 @@ func TestOrderByAnUnshownLimitWarns(t *testing.T) {
 	s := openQuietSite(t, nil)
 	s.sql("CREATE TABLE r (p INT, v INT, v__comparator TEXT)", "INSERT INTO r VALUES (1, '>60'), (2, 75), (3, 45)")
 	s.warnsOf("limits-as-values", map[string]bool{
-		"SELECT p FROM r ORDER BY v DESC LIMIT 1":                         true,
-		"SELECT p FROM r WHERE v > 5 ORDER BY v DESC LIMIT 1":             true,
-		"SELECT p FROM r QUALIFY ROW_NUMBER() OVER (ORDER BY v DESC) = 1": true,
-		"SELECT p, NTILE(2) OVER (ORDER BY v) FROM r":                     true,
-		"SELECT p, NTILE(2) OVER (ORDER BY v) FROM r WHERE p > 1":         false,
-		"SELECT p FROM r ORDER BY v LIMIT 1":                              false,
-		"SELECT p FROM r WHERE p > 1 ORDER BY v DESC LIMIT 1":             false,
-		"SELECT p FROM r ORDER BY p, v LIMIT 1":                           false,
+		"SELECT p FROM r ORDER BY v DESC LIMIT 1":                                                   true,
+		"SELECT p FROM r WHERE v > 5 ORDER BY v DESC LIMIT 1":                                       true,
+		"SELECT p FROM r QUALIFY ROW_NUMBER() OVER (ORDER BY v DESC) = 1":                           true,
+		"SELECT p FROM r QUALIFY RANK() OVER (ORDER BY v DESC, FIELD(v__comparator, '>') DESC) = 1": false,
+		"SELECT p, NTILE(2) OVER (ORDER BY v) FROM r":                                               true,
+		"SELECT p, NTILE(2) OVER (ORDER BY v) FROM r WHERE p > 1":                                   false,
+		"SELECT p FROM r ORDER BY v LIMIT 1":                                                        false,
+		"SELECT p FROM r WHERE p > 1 ORDER BY v DESC LIMIT 1":                                       false,
+		"SELECT p FROM r ORDER BY p, v LIMIT 1":                                                     false,
 	})
 }
 

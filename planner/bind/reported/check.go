@@ -163,7 +163,9 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	for _, column := range doubt.RankedBy(n) {
 		at := &place{node: n, in: in, expr: logical.ColumnRef(n.Inputs()[0], column), use: compared}
 		for _, o := range in[column] {
-			c.ranked = append(c.ranked, finding{origin: o, use: compared, at: at})
+			if !ordersBySign(n, in, o.part) {
+				c.ranked = append(c.ranked, finding{origin: o, use: compared, at: at})
+			}
 		}
 	}
 
@@ -191,6 +193,16 @@ func (c *checker) visit(n logical.Node) [][]origin {
 		return in[:width:width]
 	}
 	return in
+}
+
+// ordersBySign reports whether a window has a comparator among its keys. Its author has then said where limits rank. A
+// top N is not asked, since the binder may have added that key to break ties.
+func ordersBySign(n logical.Node, in [][]origin, p part) bool {
+	window, ok := n.(*logical.Window)
+	isSign := func(o origin) bool { return o.part == p && !o.base && o.role == schema.ComparatorRole }
+	return ok && slices.ContainsFunc(window.Order, func(k logical.SortKey) bool {
+		return slices.ContainsFunc(in[k.Column], isSign)
+	})
 }
 
 // deriveColumns is visit for a node that does not begin with the columns of its input.

@@ -458,8 +458,9 @@ story("a figure is shown as a share, a change and a running total", null, async 
 story("a typed percentile counts at once, and the next click is not lost", null, async (p) => {
   await become(p, "root");
   await ask(p, { measures: [{ fn: "percentile", column: "mic" }], groups: [{ column: "patient" }] }, "chart");
+  await p.click("Tell the patients apart");
   await p.fill({ Percentile: "2.5" });
-  await p.see("2.5th percentile of mic by patient");
+  await p.see("2.5th percentile of mic by patient and hospital");
   await p.page.locator(".picture svg").first().waitFor();
 
   const remove = p.page
@@ -470,6 +471,6 @@ story("a typed percentile counts at once, and the next click is not lost", null,
   await p.fill({ Percentile: "7.5" });
   const before = (await remove.boundingBox())!;
   await p.page.mouse.click(before.x + before.width / 2, before.y + before.height / 2, { delay: 100 });
-  await p.page.getByRole("heading", { level: 1, name: "7.5th percentile of mic", exact: true }).waitFor();
+  await p.page.getByRole("heading", { level: 1, name: "7.5th percentile of mic by patient", exact: true }).waitFor();
   node.child.kill();
 });

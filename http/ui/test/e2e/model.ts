@@ -147,7 +147,8 @@ async function send(method: string, path: string, body?: string | object) {
 }
 
 async function select(sql: string): Promise<Record<string, any>[]> {
-  const { columns, rows } = await send("POST", "/sql", sql);
+  // The questions are drawn without regard to units, and the model computes across them too.
+  const { columns, rows } = await send("POST", "/sql", accepting(sql, "mixed-units"));
   return rows.map((row: unknown[]) => Object.fromEntries(row.map((cell, i) => [columns[i].name, cell])));
 }
 

@@ -26,7 +26,8 @@ func (s *execution) doubtBareNumbers(b *bind.Binder, tree logical.Node) {
 	tracer := s.storing().Tracer()
 	refuses := slices.Contains(s.refusedMistakes(), codeBareIdentifier)
 	refusals := map[string]error{} // by message, since the correction binds the statement again
-	for _, use := range s.bareUses(tracer, tree) {
+	uses := s.bareUses(tracer, tree)
+	for _, use := range uses {
 		t := use.Scan.Table
 		column := logical.ColumnField(t, t.Subject.Column).Name
 		detail := fmt.Sprintf("%s by %q takes patients of different sources for one, because each source of %s has "+
@@ -39,7 +40,11 @@ func (s *execution) doubtBareNumbers(b *bind.Binder, tree logical.Node) {
 			s.warnOnce(Warning{Code: codeBareIdentifier, Message: detail + "; " + hint})
 		} else if b.OnRefusal != nil {
 			if refusals[detail] == nil {
-				refusals[detail] = mistakeError(codeBareIdentifier, detail, hint, s.withSubjectFor(column))
+				corrected := ""
+				if !slices.ContainsFunc(uses, lineage.BareUse.ReliesOnFormat) {
+					corrected = s.withSubjectFor(column)
+				}
+				refusals[detail] = mistakeError(codeBareIdentifier, detail, hint, corrected)
 			}
 			b.OnRefusal(doubt.Doubt{Refusal: refusals[detail], Test: doubt.Finds(probe)})
 		}

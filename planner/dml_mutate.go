@@ -240,6 +240,7 @@ func (m *mutation) bindAssignments() error {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
 		m.hasSubquery = hasJoin(tree)
+		m.exec.doubtBareNumbers(b, tree)
 		m.gaps = m.exec.storing().TraceAssignments(into.Table, tree, columns)
 		if err == nil {
 			err = m.exec.storing().CheckNothingRevealed(m.table, tree, columns)
@@ -303,6 +304,8 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 
 	if len(m.set) > 0 {
 		b.Warnings = nil // bindAssignments has reported those of WHERE
+	} else {
+		m.exec.doubtBareNumbers(b, tree)
 	}
 
 	rows, res, err := m.dml.openRows(b, tree)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // BareUse is a place where a plan takes the patients of different sources for one, because they have one number.
@@ -15,20 +16,30 @@ type BareUse struct {
 	sites []bareSite
 }
 
+// ReliesOnFormat reports whether _subject cannot take the identifier's place, as in CAST(patient AS SIGNED).
+func (u BareUse) ReliesOnFormat() bool {
+	return slices.ContainsFunc(u.sites, func(s bareSite) bool { return s.formatted })
+}
+
 type bareFinder struct {
 	*Tracer
+	numbers map[logical.Node][]patientNumber
 	uses    map[somebody]string
 	joins   []somebody
-	pinned  []somebody // a condition leaves them one source
-	matched []somebody // a condition compares their source with another column
+	pins    map[somebody][]schema.Value // the constants by which conditions leave them one source
+	matched []somebody                  // a condition compares their source with another column
 	sites   []bareSite
 }
 
 // BareUses returns at most one for each scan. It does not look into policies and views with their owner's rights.
 func (t *Tracer) BareUses(n logical.Node) (uses []BareUse) {
-	f := &bareFinder{Tracer: t, uses: map[somebody]string{}}
+	f := &bareFinder{
+		Tracer: t, numbers: map[logical.Node][]patientNumber{}, uses: map[somebody]string{},
+		pins: map[somebody][]schema.Value{},
+	}
 	t.Trace(n)
 	f.visit(n, nil, false)
+	pinned := f.pinned()
 
 	logical.BottomUp(n, func(n logical.Node) logical.Node {
 		from, ok := t.leaves[n]
@@ -40,7 +51,7 @@ func (t *Tracer) BareUses(n logical.Node) (uses []BareUse) {
 		if !matched && slices.Contains(f.joins, who) {
 			verb = "joining"
 		}
-		if pinned := slices.Contains(f.pinned, who) || matched && t.covers(f.pinned, from.who); verb != "" && !pinned {
+		if isPinned := slices.Contains(pinned, who) || matched && t.covers(pinned, from.who); verb != "" && !isPinned {
 			sites := slices.DeleteFunc(slices.Clone(f.sites), func(s bareSite) bool {
 				return !slices.Contains(s.of, who) || matched && s.keys == nil
 			})
@@ -51,23 +62,41 @@ func (t *Tracer) BareUses(n logical.Node) (uses []BareUse) {
 	return uses
 }
 
+// pinned returns the people who have one source, and meet nobody who is pinned to another. The two branches of a UNION
+// may each read one hospital, and yet not the same.
+func (f *bareFinder) pinned() (people []somebody) {
+	for who, sources := range f.pins {
+		hasOtherSource := func(other somebody) bool {
+			isShared := func(source schema.Value) bool { return slices.Contains(sources, source) }
+			return len(f.pins[other]) > 0 && !slices.ContainsFunc(f.pins[other], isShared)
+		}
+		meetsOthers := slices.ContainsFunc(f.sites, func(s bareSite) bool {
+			return slices.Contains(s.of, who) && slices.ContainsFunc(s.of, hasOtherSource)
+		})
+		if !meetsOthers {
+			people = append(people, who)
+		}
+	}
+	return people
+}
+
 // visit takes the conditions that the rows of n must pass later.
 func (f *bareFinder) visit(n logical.Node, above []expr.Expr, sealed bool) {
 	_, barrier := n.(*logical.Barrier)
-	var in []Column
 	for side, input := range n.Inputs() {
 		f.visit(input, conditionsBelow(n, side, above), sealed || barrier)
-		in = append(in, f.Trace(input)...)
 	}
+	in := f.scopeOf(n)
+	f.numbers[n] = f.numbersOf(n, in)
 
 	switch n := n.(type) {
 	case *logical.Scan:
 		f.condition(n.RowFilter, f.Trace(n), true)
 	case *logical.Filter:
-		f.condition(n.Cond, in, sealed)
+		f.condition(n.Cond, in.columns, sealed)
 		f.addJoinSites(n, n.Cond, above, in, sealed)
 	case *logical.Join:
-		f.condition(n.On, in, sealed)
+		f.condition(n.On, in.columns, sealed)
 		f.addJoinSites(n, n.On, above, in, sealed)
 	}
 	if !sealed {
@@ -75,67 +104,106 @@ func (f *bareFinder) visit(n logical.Node, above []expr.Expr, sealed bool) {
 	}
 }
 
-func (f *bareFinder) groups(n logical.Node, in []Column) {
+func (f *bareFinder) groups(n logical.Node, in numberScope) {
 	switch n := n.(type) {
 	case *logical.Distinct:
 		f.use("grouping", n.Input, logical.ColumnRefs(n.Input), in)
 	case *logical.Window:
 		f.use("grouping", n.Input, logical.SelectColumns(n.Input, n.Partition).Exprs, in)
 	case *logical.Aggregate:
-		f.use("grouping", n.Input, n.Keys, in)
-		for _, call := range n.Calls {
-			if call.Spec.Name == "count" && call.Spec.Distinct || call.Spec.Name == "approx_count_distinct" {
-				f.use("counting", n.Input, slices.Concat(n.Keys, call.Args), in)
+		for _, keys := range f.coarsestGroupings(n, in) {
+			f.use("grouping", n.Input, keys, in)
+			for _, call := range n.Calls {
+				if call.Spec.Name == "count" && call.Spec.Distinct || call.Spec.Name == "approx_count_distinct" {
+					f.use("counting", n.Input, slices.Concat(keys, call.Args), in)
+				}
 			}
 		}
 	}
+}
+
+// coarsestGroupings returns the keys of the grouping sets that need a probe. Patients who meet in a group also meet
+// under fewer keys, so the grand total stands for all sets of a CUBE, apart from those with an identifier.
+func (f *bareFinder) coarsestGroupings(n *logical.Aggregate, in numberScope) (groupings [][]expr.Expr) {
+	if n.Sets == nil {
+		return [][]expr.Expr{n.Keys}
+	}
+	isNumber := make([]bool, len(n.Keys))
+	for i, key := range n.Keys {
+		isNumber[i] = f.number(key, in).isBare()
+	}
+
+	var kept [][]int
+	bySize := func(a, b []int) int { return len(a) - len(b) }
+	for _, set := range slices.SortedStableFunc(slices.Values(n.Sets), bySize) {
+		standsForSet := func(coarser []int) bool {
+			return !slices.ContainsFunc(coarser, func(key int) bool { return !slices.Contains(set, key) }) &&
+				!slices.ContainsFunc(set, func(key int) bool { return isNumber[key] && !slices.Contains(coarser, key) })
+		}
+		if slices.ContainsFunc(kept, standsForSet) {
+			continue
+		}
+
+		var keys []expr.Expr
+		for _, key := range set {
+			keys = append(keys, n.Keys[key])
+		}
+		kept, groupings = append(kept, set), append(groupings, keys)
+	}
+	return groupings
 }
 
 func (c Column) tellsSource() bool { return c.Kind == Source || c.Keyed || c.sender }
 
 // use notes the identifiers among the columns that tell rows apart, unless a source is among them too.
-func (f *bareFinder) use(verb string, rows logical.Node, keys []expr.Expr, in []Column) {
-	columns := f.Exprs(keys, in)
-	if slices.ContainsFunc(columns, Column.tellsSource) {
-		return
+func (f *bareFinder) use(verb string, rows logical.Node, keys []expr.Expr, in numberScope) {
+	numbers := make([]patientNumber, len(keys))
+	for i, key := range keys {
+		if numbers[i] = f.number(key, in); numbers[i].hasSource {
+			return
+		}
 	}
-	for i, c := range columns {
-		if !c.Identifies() { // such as the source in some rows, and 'All others' in the rest
+	for i, number := range numbers {
+		if !number.isBare() {
 			continue
 		}
-		for _, who := range c.of {
+		for _, who := range number.of {
 			f.uses[who] = verb
 		}
-		f.sites = append(f.sites, bareSite{rows: rows, keys: keys, uses: keys[i : i+1], of: c.of})
+		f.sites = append(f.sites, bareSite{rows: rows, keys: keys, uses: keys[i : i+1], patientNumber: number})
 	}
 }
 
 // addJoinSites notes each equality in the condition of a filter or join that pairs rows by an identifier.
-func (f *bareFinder) addJoinSites(n logical.Node, cond expr.Expr, above []expr.Expr, in []Column, sealed bool) {
+func (f *bareFinder) addJoinSites(n logical.Node, cond expr.Expr, above []expr.Expr, in numberScope, sealed bool) {
 	for _, term := range expr.Conjuncts(cond) {
 		x, ok := term.(*expr.Call)
-		if sealed || !ok || x.Name != "=" && x.Name != "<=>" {
+		if sealed || !ok || x.Name != "=" && x.Name != "<=>" || slices.ContainsFunc(x.Operands, expr.IsConstant) {
 			continue
 		}
-		var of []somebody
-		for i, operand := range x.Operands {
-			_, constant := x.Operands[1-i].(*expr.Literal)
-			if c := comparedColumn(operand); c != nil && !constant && in[c.Index].Kind == Identifier {
-				of = union(of, in[c.Index].of)
+		a, b := f.number(x.Operands[0], in), f.number(x.Operands[1], in)
+		both := a.with(b)
+		checksOneRow := both.computed && len(a.of) == 1 && slices.Equal(a.of, b.of) // as TRIM(patient) = patient does
+		if checksOneRow || !a.isBare() && !b.isBare() {
+			continue
+		}
+
+		for _, side := range []patientNumber{a, b} {
+			if side.isBare() {
+				f.joins = union(f.joins, side.of)
 			}
 		}
-		if len(of) > 0 {
-			f.sites = append(f.sites, bareSite{rows: pairsOf(n, above), uses: x.Operands, of: of})
-		}
+		f.sites = append(f.sites, bareSite{rows: pairsOf(n, above), uses: x.Operands, patientNumber: both})
 	}
 }
 
+// condition notes what a condition says about sources.
 func (f *bareFinder) condition(cond expr.Expr, in []Column, sealed bool) {
 	for _, term := range expr.Conjuncts(cond) {
 		switch x := term.(type) {
 		case *expr.In:
 			if len(x.List) == 1 && !x.Negate {
-				f.equality(x.Operand, &expr.Literal{}, in, sealed)
+				f.equality(x.Operand, &expr.Literal{Value: x.List[0]}, in, sealed)
 			}
 		case *expr.Call:
 			if x.Name == "=" || x.Name == "<=>" {
@@ -148,17 +216,15 @@ func (f *bareFinder) condition(cond expr.Expr, in []Column, sealed bool) {
 
 func (f *bareFinder) equality(a, b expr.Expr, in []Column, sealed bool) {
 	column := comparedColumn(a)
-	if column == nil {
+	if column == nil || !in[column.Index].tellsSource() {
 		return
 	}
-	_, constant := b.(*expr.Literal)
-	switch c := in[column.Index]; {
-	case c.tellsSource() && constant:
-		f.pinned = union(f.pinned, union(c.of, c.about))
-	case sealed || constant:
-	case c.tellsSource():
-		f.matched = union(f.matched, union(c.of, c.about))
-	case c.Kind == Identifier:
-		f.joins = union(f.joins, c.of)
+	people := union(in[column.Index].of, in[column.Index].about)
+	if constant, ok := b.(*expr.Literal); ok {
+		for _, who := range people {
+			f.pins[who] = append(f.pins[who], constant.Value)
+		}
+	} else if !sealed {
+		f.matched = union(f.matched, people)
 	}
 }

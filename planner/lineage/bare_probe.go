@@ -21,7 +21,8 @@ type bareSite struct {
 	rows logical.Node
 	keys []expr.Expr // that tell the rows apart; nil for a join
 	uses []expr.Expr // the identifier, or the two sides of a join's equality
-	of   []somebody
+
+	patientNumber // of uses
 }
 
 // MergeProbe returns a plan that has a row if the use really takes two patients for one. It returns nil if only rows
@@ -78,7 +79,10 @@ func (p prober) probe(site bareSite) logical.Node {
 	// The patients for whom CASE WHEN ... THEN patient END is NULL are not counted.
 	isNull := &expr.Call{Name: "is null", Operands: site.uses[:1], Typ: schema.TypeBoolean}
 	named := &logical.Filter{Input: rows, Cond: &expr.Logic{Op: expr.Not, Operands: []expr.Expr{isNull}}}
-	groups := &logical.Aggregate{Input: named, Keys: append(slices.Clip(site.keys), logical.ColumnRef(rows, number))}
+	groups := &logical.Aggregate{Input: named, Keys: site.keys}
+	if keysDecide := site.keys != nil && site.computed && !site.mixed; !keysDecide { // as numbers, 007 and 7 are one
+		groups.Keys = append(slices.Clip(site.keys), logical.ColumnRef(rows, number))
+	}
 	groups.Names = slices.Repeat([]string{"key"}, len(groups.Keys))
 	groups.Calls = []logical.Call{aggregateOfText("min", rows, source), aggregateOfText("max", rows, source)}
 	return &logical.Filter{Input: groups, Cond: differ(groups, len(groups.Keys), len(groups.Keys)+1)}

@@ -97,9 +97,6 @@ func (st storingStatement) Warn(code, message string) {
 }
 
 func (st storingStatement) Start(b *bind.Binder, tree logical.Node) (store.Rows, func() error, error) {
-	if st.exec.footprint.storesRows {
-		st.exec.doubtBareNumbers(b, tree)
-	}
 	plan, err := st.exec.planTree(b, tree)
 	if err != nil {
 		return nil, nil, err

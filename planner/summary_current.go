@@ -104,16 +104,20 @@ func (s *execution) lagOf(scan *logical.Scan) summary.Lag {
 		return summary.Lag{}
 	}
 
-	isHidden := func(source string) bool {
-		return !slices.ContainsFunc(s.footprint.shown, func(rows shownRows) bool {
-			return rows.table.ID == scan.Table.ID &&
-				completeness.RowsShown(rows.table, rows.everybody, source) != expr.None
-		})
-	}
+	isHidden := s.hidesSourceOf(scan.Table)
 	lag := summary.Lag{Parts: maps.Clone(status.lag.Parts)}
 	lag.All = status.lag.All && (status.state.Grain == summary.BySlot || !isHidden(""))
 	maps.DeleteFunc(lag.Parts, func(part catalog.Slot, _ bool) bool { return isHidden(part.Source) })
 	return lag
+}
+
+// hidesSourceOf returns a test for the sources of which the statement sees no row in a materialized view.
+func (s *execution) hidesSourceOf(t *schema.Table) func(source string) bool {
+	return func(source string) bool {
+		return !slices.ContainsFunc(s.footprint.shown, func(rows shownRows) bool {
+			return rows.table.ID == t.ID && completeness.RowsShown(rows.table, rows.everybody, source) != expr.None
+		})
+	}
 }
 
 // isBehind reports whether a scan reads a materialized view whose stored rows are not the answer.
@@ -135,7 +139,7 @@ func (s *execution) withCurrentViews(tree logical.Node) (_ logical.Node, err err
 		}
 
 		status, lag := s.statusOf(scan), s.lagOf(scan)
-		if status.err == nil && (status.current == nil || !status.current.Lag.Covers(lag)) {
+		if status.err == nil && (status.current == nil || !status.current.Covers(lag, s.hidesSourceOf(scan.Table))) {
 			status.current, status.err = s.computeCurrent(scan, status, lag)
 		}
 		if err = status.err; err != nil {
@@ -169,8 +173,10 @@ func (s *execution) computeCurrent(
 		run.footprint.snap, run.footprint.zone = run.snap, run.env.Zone
 		run.footprint.read.rules = run.guard.Rights().Stamp()
 
-		refresh := &materialize.Refresh{Table: *t, Before: state, Query: query, Caller: run.guard.Rights()}
-		current, err = run.collectCurrent(refresh, lag)
+		refresh := &materialize.Refresh{
+			Table: *t, Before: state, Query: query, Caller: run.guard.Rights(), OnScope: run.doubtParts,
+		}
+		current, err = run.collectCurrent(refresh, lag, s.hidesSourceOf(t))
 		return err
 	})
 	if err == nil && !current.ConvertTo(t) {
@@ -184,7 +190,7 @@ func (s *execution) computeCurrent(
 	if needsRefresh && status.snap.Index() == s.guard.Today().Index() {
 		status.blocker = cmp.Or(run.blockingView(), t)
 	}
-	return nil, s.explainNotCurrent(t, err)
+	return nil, s.explainNotCurrent(t, withRedefinition(err, t, state.Definition))
 }
 
 // blockingView returns a view that the statement can read only after a refresh, or nil.
@@ -237,10 +243,12 @@ func (s *execution) newRefresher() (_ *execution, end func()) {
 	}
 }
 
-func (s *execution) collectCurrent(refresh *materialize.Refresh, lag summary.Lag) (*materialize.Current, error) {
+func (s *execution) collectCurrent(
+	refresh *materialize.Refresh, lag summary.Lag, isHidden func(source string) bool,
+) (*materialize.Current, error) {
 	path := s.storing()
 	path.Binder.Principal = s.guard.Rights().Principal().Name
-	current, tree, err := refresh.Plan(path, lag)
+	current, tree, err := refresh.Plan(path, lag, isHidden)
 	if err != nil {
 		return nil, err
 	}

@@ -122,7 +122,7 @@ func (s *execution) refreshStored(t *schema.Table) (*Result, error) {
 
 // runRefresh runs r with its owner's rights, and tells the caller no more than it may know. Positions refer to text.
 func (s *execution) runRefresh(r *materialize.Refresh, text string) (*Result, error) {
-	r.Caller = s.guard.Rights()
+	r.Caller, r.OnScope = s.guard.Rights(), s.doubtParts
 	s.footprint.read.definitions = nil // so far the view itself
 	warnings := s.warnings
 	var done materialize.Outcome
@@ -139,6 +139,9 @@ func (s *execution) runRefresh(r *materialize.Refresh, text string) (*Result, er
 			return nil, errs.New(errs.KindOf(err), codeOf(err), "%q could not be refreshed", r.Table.Name).
 				WithHint("its owner or an administrator sees the reason")
 		}
+	}
+	if !r.Defines {
+		err = withRedefinition(err, &r.Table, r.Before.Definition)
 	}
 	if err != nil {
 		return nil, err

@@ -16,10 +16,15 @@ type Current struct {
 	Grain summary.Grain
 	Lag   summary.Lag      // the parts that Rows replace
 	Rows  [][]schema.Value // the columns of Table, then the period and the source as far as Grain has them
+
+	// Skipped are the sources that Rows lack although the whole view is behind, because the reader cannot see them.
+	Skipped []string
 }
 
 // Plan returns the query whose result belongs into Current.Rows. It commits nothing. Call it once, instead of Run.
-func (r *Refresh) Plan(p *store.Path, lag summary.Lag) (*Current, logical.Node, error) {
+func (r *Refresh) Plan(
+	p *store.Path, lag summary.Lag, isHidden func(source string) bool,
+) (*Current, logical.Node, error) {
 	tree, err := r.prepare(p)
 	if err != nil {
 		return nil, nil, err
@@ -29,7 +34,18 @@ func (r *Refresh) Plan(p *store.Path, lag summary.Lag) (*Current, logical.Node, 
 	if grain == summary.Whole || grain != r.Before.Grain || len(sourcesByPeriod(lag)) > maxChangedPeriods {
 		lag = summary.Lag{All: true}
 	}
-	return &Current{Table: r.Table, Grain: grain, Lag: lag}, byParts(tree, grain, lag), nil
+	scope := r.scope(tree, lag)
+	if lag.All && grain == summary.BySlot {
+		scope.skipped = r.hiddenSources(isHidden)
+		tree = scope.Narrow(tree)
+	}
+	r.OnScope(p.Binder, scope)
+	return &Current{Table: r.Table, Grain: grain, Lag: lag, Skipped: scope.skipped}, byParts(tree, grain, lag), nil
+}
+
+// Covers reports whether the rows also serve another scan, for which other parts may be behind or hidden.
+func (c *Current) Covers(lag summary.Lag, isHidden func(source string) bool) bool {
+	return c.Lag.Covers(lag) && !slices.ContainsFunc(c.Skipped, func(source string) bool { return !isHidden(source) })
 }
 
 // ConvertTo gives the rows the columns of the stored definition, against which the reader's query and rights were

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
@@ -20,6 +21,9 @@ type Refresh struct {
 	Query   sqlparse.Query
 	Defines bool           // the statement is CREATE
 	Caller  *access.Rights // who asks; the query runs with the owner's
+
+	// OnScope is called once it is known which parts will be computed, and before any plan for them is made.
+	OnScope func(*bind.Binder, Scope)
 
 	path  *store.Path
 	after summary.State
@@ -47,6 +51,7 @@ func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
 		return out, nil
 	}
 	r.cmd.State, r.cmd.Retire = r.after.Body(), r.outdated(lag)
+	r.OnScope(p.Binder, r.scope(tree, lag))
 	out.Index, err = r.write(tree, lag)
 
 	out.Parts = int64(len(r.cmd.Parts))

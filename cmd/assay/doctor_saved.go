@@ -263,9 +263,9 @@ func openingFilters(filters []savedjson.DashboardFilter) (out []api.Filter) {
 
 // queryOfView returns an empty statement if the caller may not read the definition.
 func queryOfView(ctx context.Context, c *client.Client, name string) (st client.Statement) {
-	local, qualified := name, schema.QuoteName(name)
-	if database, rest, ok := strings.Cut(name, "."); ok {
-		st.Database, local = database, rest
+	qualified := schema.QuoteName(name)
+	if database, local, ok := strings.Cut(name, "."); ok {
+		st.Database = database
 		qualified = schema.QuoteName(database) + "." + schema.QuoteName(local)
 	}
 

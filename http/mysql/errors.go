@@ -11,8 +11,8 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
-	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 )
 

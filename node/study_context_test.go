@@ -217,8 +217,9 @@ func TestNothingWiderEntersAStudy(t *testing.T) {
 	dana, mo := s.as("dana"), s.as("mo")
 	s.sql("GRANT steward TO mo", "CREATE ROW POLICY sane ON labs AS RESTRICTIVE USING (value + 1 > 0)")
 	dana.sql("CREATE TABLE study_a.empty (patient TEXT, value DOUBLE)")
-	dana.sql("CREATE TABLE study_a.t AS SELECT patient, value FROM labs")
-	mo.sql("CREATE TABLE wide AS SELECT patient, value FROM labs", "CREATE TABLE study_a.mine AS SELECT * FROM wide",
+	const anyUnit = "/* assay_accept=mixed-units */ "
+	dana.sql(anyUnit + "CREATE TABLE study_a.t AS SELECT patient, value FROM labs")
+	mo.sql(anyUnit+"CREATE TABLE wide AS SELECT patient, value FROM labs", "CREATE TABLE study_a.mine AS SELECT * FROM wide",
 		"INSERT INTO study_a.mine SELECT * FROM wide", "CREATE SQL SECURITY DEFINER VIEW lent AS SELECT patient, value FROM labs")
 	for _, sql := range []string{
 		"INSERT INTO study_a.t SELECT patient, value FROM labs",
@@ -235,7 +236,7 @@ func TestNothingWiderEntersAStudy(t *testing.T) {
 	}
 	dana.refuses("SELECT * FROM study_a.mine", "unknown-table")
 
-	mo.in("a").sql("INSERT INTO study_a.t SELECT patient, value FROM labs", "INSERT INTO study_a.empty VALUES ('x', 1)")
+	mo.in("a").sql(anyUnit+"INSERT INTO study_a.t SELECT patient, value FROM labs", "INSERT INTO study_a.empty VALUES ('x', 1)")
 	dana.expect("SELECT COUNT(*), MIN(LENGTH(patient)) FROM study_a.t", "8,32", "")
 	s.expectExposed("dana", "study_a.t", "study_a,pseudonym")
 	s.expectExposed("dana", "labs", "study_a,pseudonym | study_b,pseudonym")

@@ -38,7 +38,8 @@ type storer struct {
 }
 
 func (s *storer) run(ctx context.Context, sql string) (*result, error) {
-	req := &planner.Request{SQL: sql, Zone: s.zone, Connection: s.connection, Accept: planner.AllMistakes()}
+	accept := planner.AllMistakes() + ",limits-as-values" // the copies must agree on the bare numbers too
+	req := &planner.Request{SQL: sql, Zone: s.zone, Connection: s.connection, Accept: accept}
 	res, err := s.engine.Query(ctx, req)
 	if err != nil {
 		return nil, fmt.Errorf("%.200s: %w", sql, err)

@@ -177,7 +177,8 @@ func (c *clinic) plant() {
 
 // plantMore adds what only this release has.
 func (c *clinic) plantMore() {
-	c.sql("CREATE MATERIALIZED VIEW visits AS SELECT patient, COUNT(*) AS n FROM labs GROUP BY 1")
+	c.sql("/* assay_accept=bare-identifier */ " + // so the view has the number, but not its source
+		"CREATE MATERIALIZED VIEW visits AS SELECT patient, COUNT(*) AS n FROM labs GROUP BY 1")
 	c.sql("CREATE TABLE dropped AS SELECT _source AS site, patient FROM labs")
 	c.sql("DROP TABLE dropped")
 	c.plantUnfinishedBackup()

@@ -34,6 +34,8 @@ type limited struct {
 	sign   string
 	number float64
 	isNull bool
+
+	isLowered bool // the query subtracts from it, so nothing is assumed about its least value
 }
 
 func drawLimited(r *rand.Rand) limited {
@@ -51,7 +53,7 @@ func (x limited) String() string {
 // candidates samples the true values, more finely than any threshold is drawn.
 func (x limited) candidates() (all []float64) {
 	for v := -2.0; v <= 5; v += 0.25 {
-		if v < 0 && x.number > 0 { // a result below a positive limit is not negative
+		if v < 0 && x.number > 0 && !x.isLowered { // a result below a positive limit is not negative
 			continue
 		}
 		if x.sign == "" && v == x.number || x.sign != "" && holdsFor(x.sign, v, x.number) {
@@ -128,7 +130,8 @@ func drawPredicate(r *rand.Rand, depth int) predicate {
 	case 0, 1:
 		return against(op, a)
 	case 2:
-		return predicate{fmt.Sprint(2*a+1, " ", op, " 2 * v + 1"), func(row limitedRow) outcome {
+		return predicate{fmt.Sprint(2*a-1, " ", op, " 2 * v - 1"), func(row limitedRow) outcome {
+			row[0].isLowered = true
 			return compareLimited(op, limited{number: a}, row[0])
 		}}
 	case 3:
@@ -207,4 +210,16 @@ func TestComparisonsAgainstAModel(t *testing.T) {
 			}
 		}
 	}
+}
+
+// <5 is at least 0, but 3 less than it is not.
+func TestALoweredLimitMayBeNegative(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.sql("CREATE TABLE labs (value DOUBLE, value__comparator TEXT)")
+	s.deliver("labs", "H1", "2025-01", "value\n<5\n7\n")
+
+	s.expect("SELECT COUNT(*) FROM labs WHERE value * 2 >= 0", "2", "")
+	s.refuses("SELECT COUNT(*) FROM labs WHERE value - 3 > -1", "doubtful-answer")
+	s.refuses("SELECT COUNT(*) FROM labs WHERE -3 + value = -1", "doubtful-answer")
+	s.refuses("SELECT COUNT(*) FROM (SELECT value - 3 AS d FROM labs) x WHERE 2 * d >= 0", "doubtful-answer")
 }

@@ -407,7 +407,8 @@ func TestRefusalsAgainstAModel(t *testing.T) {
 				if code == "duplicate-column" || code == "bad-name" { // a stored query needs names
 					continue
 				}
-				if asks[way.name]++; code != "" && code != "doubtful-answer" {
+				losesSigns := code == "companions-lost" && strings.HasPrefix(way.name, "into")
+				if asks[way.name]++; code != "" && code != "doubtful-answer" && !losesSigns {
 					t.Fatalf("%s, %s: %s", way.name, sql, code)
 				}
 

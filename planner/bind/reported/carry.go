@@ -161,6 +161,15 @@ func monotoneOperand(e expr.Expr) expr.Expr {
 	return nil
 }
 
+func subtractsConstant(e expr.Expr) bool {
+	isNegative := func(x expr.Expr) bool {
+		number, ok := constantNumber(x)
+		return ok && number < 0
+	}
+	args := e.Args()
+	return isCall(e, "-") && isPositive(args[len(args)-1]) || isCall(e, "+") && slices.ContainsFunc(args, isNegative)
+}
+
 func isNumber(e expr.Expr) bool {
 	_, ok := constantNumber(e)
 	return ok

@@ -38,6 +38,7 @@ type origin struct {
 	role     schema.Role
 	base     bool
 	computed bool // the value has lost the companion on its way
+	lowered  bool // a constant has been subtracted, so the value may be negative even below a positive limit
 }
 
 func (o origin) samePart(other origin) bool { return o.part == other.part }
@@ -341,6 +342,11 @@ func (c *checker) origins(e expr.Expr, in [][]origin) (out []origin) {
 		}
 		if _, chooses := e.(*expr.Case); len(out) > 0 && !chooses && monotoneOperand(e) == nil {
 			out = asComputed(out)
+		} else if len(out) > 0 && subtractsConstant(e) {
+			out = slices.Clone(out)
+			for i := range out {
+				out[i].lowered = true
+			}
 		}
 	}
 	return out

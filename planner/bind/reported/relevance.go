@@ -57,11 +57,15 @@ func (r *relevance) columns(matches func(origin) bool) []int {
 	})
 }
 
-// companion returns the sign or word of a value, or nil if the value does not stem from the part.
-func (r *relevance) companion(value expr.Expr) expr.Expr {
+func (r *relevance) originsOf(value expr.Expr) []origin {
 	expr.Charge(r.tables.Budget(), value)
 	scratch := checker{handled: map[part]bool{}}
-	if !slices.ContainsFunc(scratch.origins(value, r.origins), r.isDoubted) {
+	return scratch.origins(value, r.origins)
+}
+
+// companion returns the sign or word of a value, or nil if the value does not stem from the part.
+func (r *relevance) companion(value expr.Expr) expr.Expr {
+	if !slices.ContainsFunc(r.originsOf(value), r.isDoubted) {
 		return nil
 	}
 	return cmp.Or(r.carry(value, r.in, nil), nullText()) // a grouping key that loses a word is a site of its own
@@ -311,9 +315,14 @@ func (r *relevance) isOpen(comparison expr.Expr, operands []signed, side int) ex
 		zero, least := r.check(expr.NewCast(literal.Text("0"), value.number.Type(), false)), slices.Clone(operands)
 		least[side] = signed{number: zero}
 		atZero, mayBeNegative := compare(e.Name, least[0], least[1]), predicate("<=", value.number, zero)
+		if slices.ContainsFunc(r.originsOf(value.number), func(o origin) bool { return o.lowered }) {
+			mayBeNegative = predicate("is not null", value.number)
+		}
 		switch greater := e.Name[0] == '>'; {
 		case isCall(e, "=", "<>", "<=>"):
-			below, above = compare(">=", value, operands[1-side]), compare("<=", value, operands[1-side])
+			other := operands[1-side]
+			reaches := anyOf([]expr.Expr{compare("<=", least[side], other), mayBeNegative})
+			below, above = logical.And(compare(">=", value, other), reaches), compare("<=", value, other)
 		case greater == (side == 0): // great values pass
 			below, above = logical.And(holds, anyOf([]expr.Expr{not(atZero), mayBeNegative})), not(holds)
 		default:

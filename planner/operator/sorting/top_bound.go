@@ -96,12 +96,14 @@ func (t *topBound) tighten(values []schema.Value, orEqual bool) {
 		return
 	}
 
+	// The scans come first. Workers that know the bound drop their rows without taking the lock, so if this one lost its
+	// core before it had told the scans, the others would read the whole table meanwhile.
 	t.values = values
-	cond := expr.SortsBefore(t.keys[:len(values)], values, orEqual)
-	t.cond.Store(&cond)
 	for _, s := range t.scans {
 		s.SetBound(values, orEqual)
 	}
+	cond := expr.SortsBefore(t.keys[:len(values)], values, orEqual)
+	t.cond.Store(&cond)
 }
 
 func (t *topBound) improvedBy(values []schema.Value, orEqual bool) bool {

@@ -1,9 +1,11 @@
 package node_test
 
 import (
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/receipt"
@@ -11,6 +13,7 @@ import (
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/saved"
@@ -83,6 +86,78 @@ func TestRulesAndStoredViewsKeepTheirZone(t *testing.T) {
 
 	s.sql("CREATE ROW POLICY old ON visits TO ana USING (YEAR(seen) = 2024 AND seen < '2025-01-01')")
 	s.as("ana").expect("SELECT COUNT(*) FROM visits", "2", "")
+}
+
+// questionsOfDays read the zone in each kind of node. Each gives the day of the one visit.
+var questionsOfDays = []string{
+	daysOfVisits,
+	"SELECT DATE_FORMAT(seen, '%Y-%m-%d') AS d FROM visits GROUP BY 1",
+	"SELECT MAX(CAST(seen AS DATE)) AS d FROM visits",
+	"SELECT d FROM (VALUES ('2024-12-31'), ('2025-01-01')) t(d) JOIN visits ON DATE(seen) = d",
+	"SELECT d FROM (VALUES ('2024-12-31'), ('2025-01-01')) t(d) WHERE EXISTS (SELECT 1 FROM visits " +
+		"WHERE seen >= d AND seen < d + INTERVAL 1 DAY)",
+	"SELECT IF(COUNT(*) = 1, '2025-01-01', '2024-12-31') AS d FROM visits WHERE seen >= '2025-01-01'",
+	"SELECT DATE(TIMESTAMP '2024-12-31 23:30:00Z') AS d FROM visits",
+	"WITH RECURSIVE r(d) AS (SELECT DATE(seen) FROM visits UNION SELECT d FROM r) SELECT d FROM r",
+	// Summer time begins on the way, so 100 days later the clock is at the same time only in the view's own zone.
+	"SELECT IF(MAX(t) = MAX(seen + INTERVAL 100 DAY), MAX(DATE(seen)), NULL) AS d " +
+		"FROM visits, generate_series(seen, seen + INTERVAL 2410 HOUR, INTERVAL 100 DAY) g(t)",
+}
+
+func (s site) expectDay(view string, req planner.Request, want string) {
+	s.Helper()
+	req.SQL = "SELECT d FROM " + view
+	if got, err := s.try(req); err != nil || got.rows != want {
+		s.Errorf("%s in zone %q: got %q, %v; want %q", view, req.Zone, got.rows, err, want)
+	}
+}
+
+func TestViewWithOwnersRightsCountsThePlatformsDays(t *testing.T) {
+	s := openQuietSite(t, nil).withVisit().withUsers()
+	s.setZone("Europe/Vienna")
+	for i, query := range questionsOfDays {
+		s.as("stella").sql(fmt.Sprintf("CREATE SQL SECURITY DEFINER VIEW v%d AS %s", i, query))
+	}
+	s.setZone("America/New_York")
+	for i := range questionsOfDays {
+		for _, zone := range []string{"", "UTC", "-03:30"} {
+			s.expectDay(fmt.Sprint("v", i), planner.Request{Zone: zone}, dayInVienna)
+		}
+	}
+}
+
+func TestViewOfAnEarlierVersionKeepsItsDays(t *testing.T) {
+	s := openQuietSite(t, nil).withVisit()
+	s.setZone("Europe/Vienna")
+	for i, query := range questionsOfDays {
+		name := fmt.Sprint("v", i)
+		s.sql("CREATE VIEW "+name+" AS "+query, "CREATE VIEW over_"+name+" AS SELECT * FROM "+name)
+		s.expectDay(name, planner.Request{}, dayInVienna)
+		s.expectDay(name, planner.Request{Zone: "UTC"}, dayInUTC)
+
+		stored, _ := s.node.Catalog().Snapshot().View(name)
+		put := &catalog.PutTable{Table: *stored, Expect: stored.Version, At: time.Now().UnixMicro()}
+		put.Table.Zone = ""
+		_, err := s.node.Catalog().Propose(s.ctx, put)
+		s.must(err)
+
+		s.expectDay(name, planner.Request{}, dayInUTC)
+		s.expectDay("over_"+name, planner.Request{}, dayInUTC)
+		s.expectDay(name, planner.Request{Zone: "Europe/Vienna"}, dayInVienna)
+		s.expectDay(name, planner.Request{Session: s.sessionAfter("SET time_zone = 'Asia/Tokyo'")}, dayInVienna)
+	}
+	s.expect("SELECT d, DATE(seen) FROM v0, visits", dayInUTC+","+dayInVienna, "")
+
+	s.sql("CREATE TABLE days (d DATE)")
+	insert := planner.Request{SQL: "INSERT INTO days SELECT d FROM v0"}
+	job, err := planner.NewJobStatement(s.ctx, s.node.Engine().Query, insert)
+	s.must(err)
+	_, err = s.node.Engine().RunJob(s.ctx, job)
+	s.must(err)
+	s.expect("SELECT d FROM days", dayInUTC, "")
+
+	s.sql("CREATE OR REPLACE VIEW v0 AS " + daysOfVisits)
+	s.expectDay("v0", planner.Request{}, dayInVienna)
 }
 
 func TestSchedulesAndJobsKeepTheirZone(t *testing.T) {

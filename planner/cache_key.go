@@ -27,7 +27,7 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 	b := appendText(make([]byte, 0, 512+len(s.req.SQL)), s.req.SQL)
 	b = appendText(appendText(appendText(b, s.req.Zone), s.req.systemZone), s.req.CurrentDatabase())
 	b = fmt.Appendf(b, "%v %d %d %t", s.options, s.req.At, s.req.AtTime.UnixMicro(), s.guard.ReadsPast())
-	b = fmt.Appendf(b, "%#v %t", s.principal, s.req.CompleteOnly)
+	b = fmt.Appendf(b, "%#v %t %t", s.principal, s.req.CompleteOnly, s.req.zoneIsImplied)
 	// These hide rows without changing a table: the codes that count as one hospital, and the erased controls of pairs.
 	b = fmt.Appendf(b, " %d %d", sources.Version(s.snap), erasure.ChangedAt(s.snap))
 	b = fmt.Append(b, s.acceptedCodes()) // they decide which probes run, and how many decimals a quotient gets

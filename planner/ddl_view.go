@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -46,6 +47,11 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 	traits, err := d.viewTraits(n, old)
 	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1142)
+	}
+	if d.exec.snap.Level().Covers(catalog.LevelSeven) {
+		if traits.Zone = schema.ReadersZone; traits.Definer {
+			traits.Zone = cmp.Or(d.exec.req.Zone, "UTC")
+		}
 	}
 	v, err := d.defineViewFor(n, traits)
 	if err != nil {

@@ -258,7 +258,7 @@ func (s *execution) newBinder() *bind.Binder {
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Seed: s.seed, OnFunction: s.footprint.addFunction,
-		Use:       s.req.CurrentDatabase(),
+		Use: s.req.CurrentDatabase(), ZoneIsImplied: s.req.zoneIsImplied,
 		Temporary: s.readTemporary,
 		Mistakes:  mistakeCodes,
 		Quotients: quotient.Options{Steps: s.env.Budget(), NoSplitSums: s.debug().NoSplitSums},

@@ -25,6 +25,7 @@ type JobStatement struct {
 	Session string `json:"session,omitempty"`
 
 	Zone           string `json:"zone,omitempty"`
+	ZoneIsImplied  bool   `json:"zone_is_implied,omitempty"` // see bind.Binder
 	Database       string `json:"database,omitempty"`
 	AnsiQuotes     bool   `json:"ansi_quotes,omitempty"`
 	ExplicitQuotes bool   `json:"explicit_quotes,omitempty"`
@@ -67,7 +68,7 @@ func NewJobStatement(
 		Key:        cmp.Or(req.Key, schema.NewID().String()),
 		AnsiQuotes: req.AnsiQuotes, ExplicitQuotes: req.ExplicitQuotes,
 		Dialect: cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect),
-		Tables:  req.Footprint.tableIDs(),
+		Tables:  req.Footprint.tableIDs(), ZoneIsImplied: req.Zone == "" && followsPlatform(req.Session),
 	}
 	if p, _ := access.PrincipalFrom(ctx); p.ActiveRoles != nil { // the job's owner is stored without its chosen study
 		req.Session = cmp.Or(req.Session, &sessions.State{}).Clone()
@@ -97,6 +98,7 @@ func (e *Engine) RunJob(ctx context.Context, j *JobStatement) (out JobResult, er
 	req := &Request{
 		SQL: j.SQL, Zone: j.Zone, Database: j.Database, MaxBytes: j.MaxBytes, Detached: true,
 		AnsiQuotes: j.AnsiQuotes, ExplicitQuotes: j.ExplicitQuotes, Key: j.Key, Dialect: j.Dialect, jobTables: j.Tables,
+		zoneIsImplied: j.ZoneIsImplied && j.Zone != "UTC",
 	}
 	if j.Session != "" {
 		if req.Session, err = sessions.Parse(j.Session); err != nil {

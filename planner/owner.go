@@ -27,7 +27,7 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 
 	req := *s.req
 	req.SQL, req.Params = text, nil
-	req.Zone, req.Database = def.Zone, def.Database
+	req.Zone, req.zoneIsImplied, req.Database = def.Zone, false, def.Database
 	req.systemZone = def.Zone // another zone of the platform must not change stored rows
 	req.CompleteOnly = false
 	req.Accept, s.needs.Accept = "", sqlparse.AcceptedIn(def.Query)

@@ -71,8 +71,9 @@ type Request struct {
 	TableID uint32 // of the table that CREATE TABLE ... AS makes, so that its caller recognizes it after a crash
 	Untimed bool   // the engine's timeout does not apply
 
-	jobTables  map[string]uint32 // see JobStatement.Tables
-	systemZone string            // what SYSTEM stands for; empty for UTC
+	jobTables     map[string]uint32 // see JobStatement.Tables
+	zoneIsImplied bool              // see bind.Binder
+	systemZone    string            // what SYSTEM stands for; empty for UTC
 	// TestNoise replaces the secret noise of a release. Only tests set it: who knows it can subtract it.
 	TestNoise rand.Source
 
@@ -177,6 +178,9 @@ func (l Limits) withDefaults() Limits {
 func withSessionDefaults(req *Request, platformZone string) *Request {
 	out := *req
 	out.Zone, out.systemZone = cmp.Or(req.Zone, zoneName(zoneSetting(req.Session), platformZone)), platformZone
+	if req.Zone == "" { // a job has both, and so has a request that passes here again
+		out.zoneIsImplied = followsPlatform(req.Session) && platformZone != "" && platformZone != "UTC"
+	}
 	out.Dialect = cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect)
 	if req.Session == nil || len(req.Session.Settings) == 0 {
 		return &out

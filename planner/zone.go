@@ -45,6 +45,11 @@ func zoneSetting(s *sessions.State) string {
 	return s.Settings[system.TimeZone].S
 }
 
+// followsPlatform reports whether a session has named no time zone.
+func followsPlatform(s *sessions.State) bool {
+	return zoneSetting(s) == "" || strings.EqualFold(zoneSetting(s), "system")
+}
+
 func parseZone(zone string) (*time.Location, error) {
 	loc, err := expr.Location(zone)
 	if err != nil {

@@ -212,9 +212,7 @@ func savedStatements(ctx context.Context, c *client.Client) (all []savedStatemen
 	for _, o := range owned {
 		if o.Kind == saved.KindView || o.Kind == saved.KindMaterializedView {
 			st := queryOfView(ctx, c, o.Name)
-			if o.RunsAsOwner || o.Kind == saved.KindMaterializedView { // its zone has not changed
-				st.TimeZone = "UTC"
-			}
+			st.TimeZone = "UTC" // the upgrade does not change a view's zone
 			add(st, "view %s", o.Name)
 		}
 	}

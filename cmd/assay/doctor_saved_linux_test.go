@@ -19,7 +19,7 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 		"CREATE TABLE doubted (test TEXT, v INT, v__comparator TEXT)", "CREATE TABLE kept (mean DOUBLE)",
 		"INSERT INTO doubted VALUES ('K', 4), ('CRP', '<5')", "CREATE VIEW low AS " + mean + "'CRP'",
 		"CREATE TABLE visits (seen TIMESTAMP)", "INSERT INTO visits VALUES ('2024-12-31 23:30:00Z')",
-		"CREATE VIEW visit_days AS SELECT DATE(seen) AS d FROM visits", "CREATE VIEW visit_times AS SELECT * FROM visits",
+		"CREATE VIEW visit_days AS SELECT DATE(seen) AS d FROM visits",
 	} {
 		_, err := c.Run(ctx, client.Statement{SQL: sql, Format: "json"}, io.Discard)
 		noError(t, err)
@@ -39,6 +39,12 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 	}})
 	noError(t, err)
 
+	for _, q := range []saved.Query{
+		{Title: "Days", SQL: "SELECT DATE(seen) FROM visits"}, {Title: "Times", SQL: "SELECT * FROM visits"},
+	} {
+		noError(t, c.Call(ctx, http.MethodPost, "/v1/saved", map[string]string{"title": q.Title, "sql": q.SQL}, nil))
+	}
+
 	noError(t, c.Call(ctx, http.MethodPut, "/v1/platform", map[string]string{"time_zone": "Europe/Vienna"}, nil))
 
 	var got []string
@@ -49,8 +55,8 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 		"endpoint open is refused or changes: limits-as-values",
 		"schedule monthly was not run, and is refused if its rows give cause: limits-as-values",
 		"card 2 of dashboard board is refused or changes: limits-as-values",
+		`saved query "Days" gives another answer in Europe/Vienna than it did in UTC`,
 		"view low is refused or changes: limits-as-values",
-		"view visit_days gives another answer in Europe/Vienna than it did in UTC",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)

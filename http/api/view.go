@@ -12,7 +12,7 @@ type View struct {
 	Materialized bool     `json:"materialized,omitempty"`
 	Snapshot     bool     `json:"snapshot,omitempty"`  // a materialized view that keeps its rows until REFRESH
 	Database     string   `json:"database,omitempty"`  // of the tables that SQL names without one
-	TimeZone     string   `json:"time_zone,omitempty"` // of a materialized view
+	TimeZone     string   `json:"time_zone,omitempty"` // absent if the view always follows its reader
 }
 
 // Function is the definition of a stored function.

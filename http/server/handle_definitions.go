@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
@@ -103,6 +105,9 @@ func describeView(snap *catalog.Snapshot, t *schema.Table) (api.View, error) {
 
 	v := api.View{
 		Name: t.Name, SQL: t.View.Query, QueryColumns: t.View.Names, Definer: t.Definer, Database: t.DatabaseName(),
+	}
+	if t.Zone != schema.ReadersZone && !measure.IsGenerated(v.SQL) || t.Definer {
+		v.TimeZone = cmp.Or(t.Zone, "UTC")
 	}
 	for _, c := range t.Columns {
 		v.Columns = append(v.Columns, c.Name)

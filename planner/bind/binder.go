@@ -28,6 +28,7 @@ type Binder struct {
 	Missing       *bool                   // non-nil for PREPARE: unbound values become NULL and set it
 	Use           string                  // database of unqualified names; "" for the default
 	Env           *expr.Env               // the query's time and zone, for constant folding
+	ZoneIsImplied bool                    // that zone is not UTC, and only the platform has chosen it
 	SnapshotAt    Past                    // nil rejects AS OF
 	Quotients     quotient.Options
 	Run           Runner // nil binds recursive CTEs without running them
@@ -159,13 +160,14 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 		report: b.reporter(),
 		env:    b.Env,
 		session: session{
-			principal: b.Principal,
-			roles:     b.Roles,
-			database:  b.Use,
-			params:    b.Params,
-			settings:  b.Settings,
-			userVars:  b.UserVariables,
-			missing:   b.Missing,
+			zoneIsImplied: b.ZoneIsImplied,
+			principal:     b.Principal,
+			roles:         b.Roles,
+			database:      b.Use,
+			params:        b.Params,
+			settings:      b.Settings,
+			userVars:      b.UserVariables,
+			missing:       b.Missing,
 		},
 		onDoubt:    b.OnDoubt,
 		onRefusal:  b.OnRefusal,

@@ -28,6 +28,8 @@ type session struct {
 	userVars  map[string]schema.Value
 	missing   *bool
 	inView    bool // views cannot read user variables
+
+	zoneIsImplied bool // see Binder
 }
 
 // bindVariable binds @name or @@name to its current value, so later stages never see variables.

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -65,8 +66,35 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 	case v.Definer:
 		n, err = b.bindAsOwner(v, access, p)
 		return n, false, err
+	case v.Zone == "" && b.session.zoneIsImplied && !measure.IsGenerated(v.View.Query):
+		return b.bindInZone(v, access, p)
 	}
 	return b.bindDefinition(v, access, p)
+}
+
+// bindInZone binds a view that computes in another time zone than its reader.
+func (b *viewBinder) bindInZone(
+	v *schema.Table, access ViewAccess, p sqlparse.Pos,
+) (n logical.Node, hidden bool, err error) {
+	st, zone := *b.statement, cmp.Or(v.Zone, "UTC")
+	st.session.zoneIsImplied = false
+	if b.env != nil {
+		st.env = new(*b.env)
+		if st.env.Zone, err = expr.Location(zone); err != nil {
+			return nil, false, err
+		}
+	}
+	if b.run != nil {
+		st.run = func(n logical.Node, yield func([]schema.Value) error) error {
+			logical.SetZone(n, zone)
+			return b.run(n, yield)
+		}
+	}
+	n, hidden, err = (&viewBinder{&st, b.catalog, b.bindNested}).bindDefinition(v, access, p)
+	if n != nil && err == nil {
+		logical.SetZone(n, zone)
+	}
+	return n, hidden, err
 }
 
 // bindAsOwner binds a view with SQL SECURITY DEFINER. The reader's session has no say in which rows it shows, and the
@@ -76,7 +104,7 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 	var warnings []sqlparse.Warning
 	folded := &expr.Warnings{}
 	st.report, st.session.settings = diag.NewReporter(b.report.SQL, &warnings), nil
-	st.session.roles, cat.borrowed = nil, true
+	st.session.roles, st.session.zoneIsImplied, cat.borrowed = nil, false, true
 	st.companions.restricts = true
 	st.onDoubt = nil // a probe would tell of rows that the view does not show
 	if b.env != nil {
@@ -89,7 +117,12 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 	}
 
 	access.Author = allowAll{} // the owner may have seen clear text when it was written, and no reader is warned
-	n, hidden, err := (&viewBinder{&st, &cat, b.bindNested}).bindDefinition(v, access, p)
+	owner := &viewBinder{&st, &cat, b.bindNested}
+	bindQuery := owner.bindInZone
+	if v.Zone == "" || v.Zone == "UTC" { // the barrier sees to that
+		bindQuery = owner.bindDefinition
+	}
+	n, hidden, err := bindQuery(v, access, p)
 	if e := errs.As(err); e != nil && e.Code == errcode.HashCompared {
 		return nil, b.report.Errorf(p, errs.Denied, e.Code, 1356,
 			"view %q would compare its owner's hashes with clear text", v.Name).
@@ -147,7 +180,7 @@ func (b *viewBinder) bindDefinition(
 		seed:       b.seedAt(p),
 		depth:      b.depth,
 	}
-	nested.session.database = v.Database
+	nested.session.database, nested.session.zoneIsImplied = v.Database, b.session.zoneIsImplied
 	cat := *b.catalog
 	cat.denied, cat.policy = false, access.Reader
 	tablesBefore := b.totals.tables

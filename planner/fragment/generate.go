@@ -3,6 +3,7 @@ package fragment
 import (
 	"github.com/assaydb/assay/planner/tablefunc"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/wire"
 )
 
@@ -11,9 +12,9 @@ import (
 type Generate struct {
 	Input   Node
 	Calls   []tablefunc.Call
-	Outer   bool // an input row without results is returned once, with NULLs
-	UTC     bool // the fragment's zone does not apply
-	Lenient bool // a call that fails has no more rows
+	Outer   bool   // an input row without results is returned once, with NULLs
+	Zone    string // empty for the fragment's
+	Lenient bool   // a call that fails has no more rows
 }
 
 // Inputs returns the one input.
@@ -24,7 +25,13 @@ func (n *Generate) Fields() []batch.Field { return tablefunc.Fields(n.Calls, n.I
 
 func (c *codec) wireGenerate(n *Generate) {
 	c.wireNode(&n.Input)
-	c.w.Flags(&n.Outer, &n.UTC, &n.Lenient)
+	inUTC, inOtherZone := n.Zone == "UTC", n.Zone != "UTC" && n.Zone != ""
+	if c.w.Flags(&n.Outer, &inUTC, &n.Lenient, &inOtherZone); inOtherZone {
+		c.w.String(&n.Zone)
+		c.namesZone = c.namesZone || expr.IsNamedZone(n.Zone)
+	} else if inUTC && c.w.Reading() {
+		n.Zone = "UTC"
+	}
 	wire.List(c.w, &n.Calls, 7, maxColumns, func(call *tablefunc.Call) {
 		wire.Enum(c.w, &call.Kind, tablefunc.JSONTable, "table function")
 		c.wireType(&call.Type)

@@ -11,7 +11,7 @@ import (
 )
 
 func TestGenerateRoundTrips(t *testing.T) {
-	want := &fragment.Generate{Input: &fragment.Values{}, Outer: true, Lenient: true, Calls: []tablefunc.Call{
+	want := &fragment.Generate{Input: &fragment.Values{}, Outer: true, Zone: "Europe/Vienna", Lenient: true, Calls: []tablefunc.Call{
 		{Kind: tablefunc.Numbers, Type: schema.DecimalType(9, 2), Exclusive: true},
 		{Kind: tablefunc.Times, Anchored: true},
 		{
@@ -30,7 +30,7 @@ func TestGenerateRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := f.Root.(*fragment.Generate)
-	if !reflect.DeepEqual(got.Fields(), want.Fields()) || !got.Outer || got.UTC || !got.Lenient {
+	if !reflect.DeepEqual(got.Fields(), want.Fields()) || !got.Outer || got.Zone != want.Zone || !got.Lenient {
 		t.Errorf("got %+v", got)
 	}
 	for i, call := range want.Calls {

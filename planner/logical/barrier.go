@@ -1,7 +1,7 @@
 package logical
 
 import (
-	"slices"
+	"cmp"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
@@ -54,26 +54,11 @@ func sealBelow(n Node, within *Barrier) Node {
 		return n
 	}
 
-	seal := func(list ...expr.Expr) (out []expr.Expr) {
-		for _, e := range list {
-			out = append(out, expr.Seal(e, within.View == ""))
-		}
-		return out
+	// MapInputs has copied the nodes that change.
+	lenient := within.View == ""
+	if g, ok := n.(*Generate); ok {
+		g.Zone, g.Lenient = cmp.Or(g.Zone, "UTC"), lenient
 	}
-	switch n := n.(type) { // MapInputs has copied these
-	case *Filter:
-		n.Cond = seal(n.Cond)[0]
-	case *Project:
-		n.Exprs = seal(n.Exprs...)
-	case *Generate:
-		n.Sealed, n.Lenient = true, within.View == ""
-	case *Join:
-		n.On = And(seal(Expressions(n)...)...)
-	case *Aggregate:
-		n.Keys, n.Calls = seal(n.Keys...), slices.Clone(n.Calls)
-		for i, c := range n.Calls {
-			n.Calls[i].Args = seal(c.Args...)
-		}
-	}
+	replaceExpressions(n, func(e expr.Expr) expr.Expr { return expr.Seal(e, lenient) })
 	return n
 }

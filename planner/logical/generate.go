@@ -19,8 +19,8 @@ type Generate struct {
 	Calls []tablefunc.Call
 	Outer bool // an input row without results is returned once, with NULLs
 
-	// SealBarriers sets these, with the meaning that they have for expr.Seal.
-	Sealed, Lenient bool
+	Zone    string // empty for the query's; see SetZone and SealBarriers
+	Lenient bool   // see expr.Seal
 }
 
 // Inputs returns the input.
@@ -99,7 +99,7 @@ func (n *Generate) previewKeys(read []int) (keys []SortKey) {
 }
 
 func sameGenerate(a, b *Generate) bool {
-	return slices.EqualFunc(a.Calls, b.Calls, tablefunc.Call.Equal) && a.Outer == b.Outer && a.Sealed == b.Sealed &&
+	return slices.EqualFunc(a.Calls, b.Calls, tablefunc.Call.Equal) && a.Outer == b.Outer && a.Zone == b.Zone &&
 		a.Lenient == b.Lenient
 }
 

@@ -111,6 +111,31 @@ func Expressions(n Node) []expr.Expr {
 	return nil
 }
 
+// replaceExpressions applies f to the expressions of n. It writes to n, but not to the lists that n may share.
+func replaceExpressions(n Node, f func(expr.Expr) expr.Expr) {
+	all := func(list []expr.Expr) (out []expr.Expr) {
+		for _, e := range list {
+			out = append(out, f(e))
+		}
+		return out
+	}
+	switch n := n.(type) {
+	case *Filter:
+		n.Cond = f(n.Cond)
+	case *Project:
+		n.Exprs = all(n.Exprs)
+	case *Join:
+		if n.On != nil {
+			n.On = f(n.On)
+		}
+	case *Aggregate:
+		n.Keys, n.Calls = all(n.Keys), slices.Clone(n.Calls)
+		for i, c := range n.Calls {
+			n.Calls[i].Args = all(c.Args)
+		}
+	}
+}
+
 // ExceedsSize reports whether a plan has more than limit nodes. It stops counting at the limit.
 func ExceedsSize(n Node, limit int) bool { return CountNodes(n, limit+1, nil) > limit }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/tablefunc"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -45,8 +46,11 @@ func NewGenerate(r *Runtime, n *fragment.Generate, in *Pipe) (*Pipe, error) {
 		return nil, ColumnError("a table function", arity-1, len(in.Fields))
 	}
 	zone := r.ExprEnv.Zone
-	if n.UTC {
-		zone = nil
+	if n.Zone != "" {
+		var err error
+		if zone, err = expr.Location(n.Zone); err != nil {
+			return nil, err
+		}
 	}
 
 	c := &Counters{Name: "Generate", Inputs: []*Counters{in.Stats}}

@@ -27,7 +27,7 @@ func (b *builder) planGenerate(n *logical.Generate) (subplan, error) {
 	rows := int64(min(float64(p.rows)*min(each, maxGeneratedRows), maxGeneratedRows))
 	b.addWork(rows, generateWork)
 
-	node := &fragment.Generate{Input: p.node, Calls: n.Calls, Outer: n.Outer, UTC: n.Sealed, Lenient: n.Lenient}
+	node := &fragment.Generate{Input: p.node, Calls: n.Calls, Outer: n.Outer, Zone: n.Zone, Lenient: n.Lenient}
 	return subplan{node: node, distributed: p.distributed, rows: rows}, nil
 }
 

@@ -57,7 +57,7 @@ func versionOf(c Command) byte {
 		return byte(LevelSeven.CommandVersion())
 	}
 	stored := storedDefinition(c)
-	if stored != nil && (stored.Cleared != "" || stored.ForStewards || stored.Personal != "") {
+	if stored != nil && (stored.Cleared != "" || stored.ForStewards || stored.Personal != "" || stored.Zone != "") {
 		return byte(LevelSeven.CommandVersion())
 	}
 	if stored != nil && (stored.Provenance != schema.Provenance{}) {

@@ -54,7 +54,7 @@ func validCall(c *Call) bool {
 	case variableName:
 		return len(c.Operands) == 0
 	}
-	if validFractionCall(c) || unseal(c) != nil || bindsTo(c, c.Operands) {
+	if body, _ := unseal(c); body != nil || validFractionCall(c) || bindsTo(c, c.Operands) {
 		return true
 	}
 

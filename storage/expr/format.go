@@ -67,7 +67,7 @@ func formatList(b *strings.Builder, x *In) {
 }
 
 func formatCall(b *strings.Builder, x *Call) {
-	if body := unseal(x); body != nil {
+	if body, _ := unseal(x); body != nil {
 		x = &Call{Name: "sealed", Operands: []Expr{body}}
 	}
 	if isMapped(x.Name) {

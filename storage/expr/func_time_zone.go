@@ -40,7 +40,11 @@ func IsNamedZone(name string) bool {
 func ConvertsZones(e Expr) bool {
 	return contains(e, func(e Expr) bool {
 		c, ok := e.(*Call)
-		return ok && c.Name == "convert_tz"
+		if !ok {
+			return false
+		}
+		body, zone := unseal(c)
+		return c.Name == "convert_tz" || body != nil && (IsNamedZone(zone) || ConvertsZones(body))
 	})
 }
 

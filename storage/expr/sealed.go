@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// sealedName is a call whose first operand is an encoded expression over the other operands. No rewrite can look into
-// it, so none can apply the query's time zone to it.
+// sealedName is a call whose first operand is an encoded expression over the other operands, followed by the name of
+// its time zone unless that is UTC. No rewrite can look into it, so none can apply the query's time zone to it.
 const sealedName = "sealed expression"
 
 // Seal protects an expression that runs on rows which the query's author may not see, as in a row policy. The result
@@ -52,6 +52,31 @@ func Seal(e Expr, lenient bool) Expr {
 	return &Call{Name: sealedName, Operands: operands, Typ: e.Type()}
 }
 
+// InZone returns an expression that computes in a time zone, whatever the query's is. It seals only the calls that read
+// the zone, and not their operands, which the planner must still see.
+func InZone(e Expr, zone string) Expr {
+	if !contains(e, dependsOnEnv) {
+		return e
+	}
+	if e = MapArgs(e, func(operand Expr) Expr { return InZone(operand, zone) }); !dependsOnEnv(e) {
+		return e
+	}
+
+	operands := []Expr{nil}
+	code := Append(nil, MapArgs(e, func(operand Expr) Expr {
+		if _, constant := isLiteral(operand); constant { // a unit or a pattern must be one
+			return operand
+		}
+		operands = append(operands, operand)
+		return &Column{Index: len(operands) - 2, Name: Format(operand), Typ: operand.Type()}
+	}))
+	if zone != "UTC" {
+		code = append(code, zone...)
+	}
+	operands[0] = &Literal{schema.TextValue(string(code))}
+	return &Call{Name: sealedName, Operands: operands, Typ: e.Type()}
+}
+
 // ReadsClock reports whether e depends on the time at which it is evaluated.
 func ReadsClock(e Expr) bool {
 	return contains(e, func(x Expr) bool {
@@ -60,10 +85,10 @@ func ReadsClock(e Expr) bool {
 	})
 }
 
-// unseal returns the expression in a sealed call, or nil if c is not a valid one.
-func unseal(c *Call) Expr {
+// unseal returns the expression in a sealed call and the name of its zone, or nil if c is not a valid one.
+func unseal(c *Call) (body Expr, zone string) {
 	if c.Name != sealedName || len(c.Operands) == 0 {
-		return nil
+		return nil, ""
 	}
 
 	code, _ := isLiteral(c.Operands[0])
@@ -72,10 +97,10 @@ func unseal(c *Call) Expr {
 		column, ok := x.(*Column)
 		return ok && (column.Index >= len(c.Operands)-1 || c.Operands[1+column.Index].Type() != column.Typ)
 	}
-	if err != nil || len(rest) > 0 || body.Type() != c.Typ || contains(body, misfit) {
-		return nil
+	if err != nil || body.Type() != c.Typ || contains(body, misfit) {
+		return nil, ""
 	}
-	return body
+	return body, string(rest)
 }
 
 // sealedNode evaluates a sealed expression on a batch of its operands.
@@ -86,12 +111,16 @@ type sealedNode struct {
 }
 
 func newSealedNode(c *Call, args []node, env *Env) (node, error) {
-	body := unseal(c)
+	body, name := unseal(c)
 	if body == nil {
 		return nil, errs.New(errs.Invalid, "bad-expression", "a sealed expression does not fit its operands")
 	}
+	zone, err := Location(name)
+	if err != nil {
+		return nil, err
+	}
 
-	p, err := Compile(body, &Env{Now: env.Now, Stop: env.Stop, LargeBatches: env.LargeBatches})
+	p, err := Compile(body, &Env{Zone: zone, Now: env.Now, Stop: env.Stop, LargeBatches: env.LargeBatches})
 	return &sealedNode{args: args[1:], body: p}, err
 }
 

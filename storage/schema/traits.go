@@ -33,6 +33,9 @@ type Traits struct {
 	Cleared string `json:"cleared,omitempty"`
 	// ForStewards lets stewards read a private copy, since they read all its tables. It needs that level too.
 	ForStewards bool `json:"for_stewards,omitempty"`
+	// Zone is the time zone of a view with its owner's rights, and ReadersZone in any other view. It needs that level
+	// too. A view from before it computes in UTC, though an ordinary one follows a reader who names a zone.
+	Zone string `json:"zone,omitempty"`
 }
 
 // ClearedColumns returns Cleared.

@@ -9,6 +9,9 @@ type View struct {
 	Names []string `json:"names"` // the query's own name for each of the table's columns
 }
 
+// ReadersZone is the Traits.Zone of a view that computes in the time zone of the statement that reads it.
+const ReadersZone = "reader"
+
 // IsView reports whether the table is a view.
 func (t *Table) IsView() bool { return t.View != nil }
 

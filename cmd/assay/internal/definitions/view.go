@@ -16,11 +16,12 @@ import (
 )
 
 type view struct {
-	Name    string   `json:"name"`
-	Columns []string `json:"columns,omitempty"`
-	Definer bool     `json:"definer,omitempty"`
-	Owner   string   `json:"owner,omitempty"`
-	SQL     string   `json:"sql"`
+	Name     string   `json:"name"`
+	Columns  []string `json:"columns,omitempty"`
+	Definer  bool     `json:"definer,omitempty"`
+	TimeZone string   `json:"time_zone,omitempty"`
+	Owner    string   `json:"owner,omitempty"`
+	SQL      string   `json:"sql"`
 }
 
 type materializedView struct {
@@ -40,7 +41,11 @@ func readViews(ctx context.Context, c *cluster, into set) error {
 			continue
 		}
 		if !v.Materialized {
-			into.add(&view{v.Name, v.Columns, v.Definer, c.ownerOf("view", v.Name), pinColumns(ctx, c, v)})
+			d := &view{v.Name, v.Columns, v.Definer, "", c.ownerOf("view", v.Name), pinColumns(ctx, c, v)}
+			if v.Definer {
+				d.TimeZone = unless("UTC", v.TimeZone)
+			}
+			into.add(d)
 			continue
 		}
 		m := &materializedView{Name: v.Name, Columns: v.Columns, Snapshot: v.Snapshot, SQL: v.SQL}
@@ -102,15 +107,15 @@ func (v *view) put(ctx context.Context, c *cluster, _ definition) error {
 	create := "CREATE OR REPLACE VIEW "
 	if v.Definer {
 		create = "CREATE OR REPLACE SQL SECURITY DEFINER VIEW "
-	} else if v.Owner != "" {
-		return errors.New("only a view with definer: true has an owner")
+	} else if v.Owner != "" || v.TimeZone != "" {
+		return errors.New("only a view with definer: true has an owner or a time zone")
 	}
 
 	database, name, err := c.resolve(ctx, v.Name)
 	if err != nil {
 		return err
 	}
-	st := client.Statement{SQL: create + name + asQuery(v.Columns, v.SQL), Database: database}
+	st := client.Statement{SQL: create + name + asQuery(v.Columns, v.SQL), Database: database, TimeZone: v.TimeZone}
 	st.Owner = v.Owner
 	return c.run(ctx, st)
 }

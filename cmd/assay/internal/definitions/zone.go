@@ -9,6 +9,10 @@ func zoneOf(d definition) *string {
 		return &d.Zone
 	case *schedule:
 		return &d.TimeZone
+	case *view:
+		if d.Definer {
+			return &d.TimeZone
+		}
 	case *materializedView:
 		return &d.TimeZone
 	case *release:

@@ -206,6 +206,11 @@ func TestConvertingFromUTCGivesOneAnswerInEverySession(t *testing.T) {
 		{hourOf("TIMESTAMP '2025-01-01 12:00:00'"), "21"},
 		{hourOf("seen AT TIME ZONE 'UTC'"), "8"},
 		{hourOf("NOW() - INTERVAL UNIX_TIMESTAMP() SECOND"), "9"},
+		{"seen = CONVERT_TZ('2025-01-01 08:30:00', 'Asia/Tokyo', 'UTC')", "true"},
+		{"CONVERT_TZ('2025-01-01 00:31:00', 'Europe/Vienna', '+00:00') > seen", "true"},
+		{"seen BETWEEN CONVERT_TZ('2025-01-01', 'Europe/Vienna', 'UTC') " +
+			"AND CONVERT_TZ('2025-01-01 00:30:00', 'Europe/Vienna', 'UTC')", "true"},
+		{"CONVERT_TZ('2025-01-01 08:30:00', 'Asia/Tokyo', 'UTC') = '2024-12-31 23:30:00'", "true"},
 		{"(SELECT h FROM plain)", "8"},
 		{"(SELECT h FROM lent)", "8"},
 	} {

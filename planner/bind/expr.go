@@ -310,6 +310,9 @@ func (b *exprBinder) bindScalarCall(c clause, e *sqlparse.Call) (expr.Expr, erro
 	if err != nil {
 		return nil, err
 	}
+	if corrected := b.functions.WithBoundsAsInstants(e, args); corrected != nil {
+		return b.bindScalarCall(c, corrected)
+	}
 	if out, err := b.collatedChoice(e.Name, args); out != nil || err != nil {
 		return out, err
 	}

@@ -21,7 +21,7 @@ import (
 //
 //	it has nine tenths of the period's results       it replaces them
 //	it lacks more, or that cannot be found out       it is held undecided, until somebody says "add" or "replace"
-//	it lacks only the results of another held file   it is added, and that file goes on waiting
+//	it is clearly another part than a held file      it is added, and that file goes on waiting
 //
 // A table without a key and without patients cannot recognize a result. There, a sender asks for the replacement by
 // naming the period. The file waits only if it lacks most of a month's rows or dates. A smaller loss is a warning.
@@ -45,10 +45,14 @@ func (c *conversion) liveInPeriod(snap *catalog.Snapshot) (live []*catalog.Deliv
 	return live
 }
 
-// heldInPeriod lists the deliveries that await approval in the load's slot, and that a replacement would decline.
-func (c *conversion) heldInPeriod(snap *catalog.Snapshot) (held []*catalog.Delivery) {
-	for w := range snap.Waiting(c.target.Table.ID) {
-		if w.Slot.Named && w.Slot == c.ld.req.slot() && !w.Undecided && !w.Question {
+func (c *conversion) heldInPeriod(snap *catalog.Snapshot) []*catalog.Delivery {
+	return heldInSlot(snap, c.target.Table.ID, c.ld.req.slot())
+}
+
+// heldInSlot lists the deliveries that await approval in a slot, and that a replacement would decline.
+func heldInSlot(snap *catalog.Snapshot, table uint32, slot catalog.Slot) (held []*catalog.Delivery) {
+	for w := range snap.Waiting(table) {
+		if w.Slot.Named && w.Slot == slot && !w.Undecided && !w.Question {
 			h, _ := snap.Held(w.ID)
 			held = append(held, &h.Delivery)
 		}
@@ -172,6 +176,8 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 		return c.mendsIdentifiers(ctx, d, r)
 	})
 	loss, isAboutHeld := c.describeLoss(live, held, r)
+	mayMend := func(d *catalog.Delivery) bool { return c.mayMend(ctx, d) }
+	isOtherPart := isAboutHeld && len(old) == 0 && !slices.ContainsFunc(held, mayMend)
 	switch {
 	case loss == "" && !c.isJudgedByResults():
 		c.warnOfLostRows(old, live, r)
@@ -182,7 +188,7 @@ func (c *conversion) judgeReplacement(ctx context.Context, file *check.File, r *
 	case req.Mode == ModeReplace:
 		r.NeedsMode = r.Rehearsal
 		r.Notes = append(r.Notes, loss)
-	case isAboutHeld && len(old) == 0 && c.isJudgedByResults() && !req.HasRival:
+	case isOtherPart:
 		c.outcome = addsToPeriod
 		r.Notes = append(r.Notes, loss+"; that file goes on waiting, and both count once it is approved")
 	default:
@@ -202,10 +208,23 @@ func (c *conversion) mendsIdentifiers(ctx context.Context, held *catalog.Deliver
 	}
 	before, err := c.ld.writer.Receipts().Decode(ctx, held)
 	hasSameValues := err == nil && at < len(before.Columns) && before.Columns[at].Hash == r.Columns[at].Hash
-	return hasSameValues && slices.ContainsFunc(before.Findings, func(f finding.Finding) bool {
-		return f.Kind == finding.ExchangedIdentifiers || f.Kind == finding.DamagedIdentifiers ||
-			f.Kind == finding.MissingIdentifiers || f.Kind == finding.MisreadDate
-	})
+	return hasSameValues && slices.ContainsFunc(before.Findings, hidesResults)
+}
+
+// mayMend reports whether the file could be a corrected version of a held one, although it lacks many of its results.
+// If such a file were added, approving the faulty one would count their common results twice.
+func (c *conversion) mayMend(ctx context.Context, held *catalog.Delivery) bool {
+	if lacking, of, _ := c.overlap.Lacking(held); check.LosesMany(of-lacking, of) { // it repeats over a tenth
+		return true
+	}
+	before, err := c.ld.writer.Receipts().Decode(ctx, held)
+	return err != nil || slices.ContainsFunc(before.Findings, hidesResults)
+}
+
+// hidesResults reports whether a finding is about the cells by which a result is recognized.
+func hidesResults(f finding.Finding) bool {
+	return f.Kind == finding.ExchangedIdentifiers || f.Kind == finding.DamagedIdentifiers ||
+		f.Kind == finding.MissingIdentifiers || f.Kind == finding.MisreadDate
 }
 
 func describeLacking(lacking, of int64) string {
@@ -278,6 +297,18 @@ func (c *conversion) losesStatements(ctx context.Context, old []*catalog.Deliver
 		return err == nil && hasGeneratedKeys(before)
 	}
 	return !c.recognizesResults() || c.target.Table.Reference || slices.ContainsFunc(old, wasEditedUnderGeneratedKeys)
+}
+
+// declineReplaced returns the commands that decline the held files whose place an undecided one takes by its approval.
+// They could no longer be approved, and every answer would go on warning of them.
+func declineReplaced(snap *catalog.Snapshot, by *catalog.Delivery, of *catalog.DecideDelivery) (all []catalog.Command) {
+	for _, d := range heldInSlot(snap, by.Table, by.Slot()) {
+		if d.LoadedAt < by.LoadedAt {
+			reason := fmt.Sprintf("delivery %s was approved in its place", by.ID)
+			all = append(all, &catalog.DecideDelivery{Delivery: d.ID, Reason: reason, By: of.By, At: of.At})
+		}
+	}
+	return all
 }
 
 // dependsOnPeriod reports whether the load may replace only the deliveries that judgeReplacement has seen.

@@ -155,6 +155,34 @@ func TestSecondPartSparesAHeldFirstPart(t *testing.T) {
 	r.wantState(600, 0)
 }
 
+// mendedFebruary returns a month with rejected lines, and a file that mends them, changes the values and lacks a fifth.
+func mendedFebruary() (faulty, mended string) {
+	faulty = wardLines(0, 297) + strings.ReplaceAll(wardLines(297, 300), "2025-02-", "2025-22-")
+	return faulty, strings.ReplaceAll(wardLines(0, 240)+wardLines(297, 300), ".5\n", ".6\n")
+}
+
+func TestMendedPartOfAMonthWaitsForItsMode(t *testing.T) {
+	forEachWardKind(t, func(t *testing.T, r wardRig) {
+		faulty, mended := mendedFebruary()
+		r.sendLines(faulty, "")
+		wantMention(t, r.sendLines(mended, "").HeldFor, "add or replace?", "lacks 57 of the period's 297 results")
+		r.wantState(297, 1)
+	})
+}
+
+func TestMendedPartOfAHeldMonthWaitsForItsMode(t *testing.T) {
+	r := newWardRig(t, "key")
+	faulty, mended := mendedFebruary()
+	r.mustSend("t", wardHeader+"R000280,P999999,2025-01-31,K,4.0\n", "source=A&period=2025-01")
+	r.mustSend("t", wardHeader+faulty, inFebruary) // one of its numbers names another patient
+
+	second := r.sendLines(mended, "")
+	wantMention(t, second.HeldFor, "add or replace?", "lacks results of the held delivery")
+	r.wantState(1, 2)
+	must(r.approveAs(second, "replace"))
+	r.wantState(244, 0)
+}
+
 func TestSimultaneousPartsDoNotReplaceEachOther(t *testing.T) {
 	for _, kind := range []string{"key", "patients"} {
 		r := newWardRig(t, kind)

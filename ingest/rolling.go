@@ -161,13 +161,14 @@ func (l *Loader) otherHeldMonths(d *catalog.Delivery) (ids []schema.ID) {
 	return ids
 }
 
-// proposeDecision decides on a held delivery together with the other held months of its file.
+// proposeDecision decides on a held delivery together with the other held months of its file, or with the held files
+// that it replaces.
 func (l *Loader) proposeDecision(
 	ctx context.Context, cmd *catalog.DecideDelivery, choices txn.Choices,
 ) (catalog.Result, error) {
 	snap := l.cfg.Catalog.Snapshot()
 	h, held := snap.Held(cmd.Delivery)
-	if !held || h.Rejected || h.Delivery.Export == "" {
+	if !held || h.Rejected || h.Delivery.Export == "" && !cmd.Replace {
 		return l.committer.With(choices).Propose(ctx, cmd)
 	}
 
@@ -181,6 +182,9 @@ func (l *Loader) proposeDecision(
 		other := *cmd
 		other.Delivery = id
 		commands = append(commands, &other)
+	}
+	if cmd.Replace {
+		commands = append(commands, declineReplaced(snap, &h.Delivery, cmd)...)
 	}
 
 	tx := l.committer.With(choices).Begin()

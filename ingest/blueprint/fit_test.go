@@ -325,6 +325,27 @@ func TestAMendedFileReplacesTheHeldOne(t *testing.T) {
 	p.wantRows("results", "730", 3*56)
 }
 
+func TestAMendedFileWithOtherValuesWaitsForItsMode(t *testing.T) {
+	t.Parallel()
+	const header = "Patient ID,Collected,Analyte,Result,Units"
+	p := setUp(t, month(1))
+	p.loads(further(1, header, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L"), january)
+	faulty := further(2, header, "%[1]s.0,%[2]s,%[3]s,%[4]s,mmol/L")
+	held := ingesttest.Must(p.try(faulty, "source=B&"+february))
+
+	mended := strings.NewReplacer(".0,2", ",2", ",K,4.1,", ",K,4.2,").Replace(faulty)
+	asked := ingesttest.Must(p.try(mended, "source=B&"+february))
+	if !asked.NeedsMode {
+		t.Fatalf("the file is %s, with the notes %q", asked.State, asked.Notes)
+	}
+
+	ingesttest.Must(p.Approve(t.Context(), asked.DeliveryID, "steward", txn.Choices{Mode: "replace"}))
+	if _, err := p.Approve(t.Context(), held.DeliveryID, "steward", txn.Choices{}); err == nil {
+		t.Error("the faulty file still counts")
+	}
+	p.wantRows("results", "730", 2*56)
+}
+
 func TestABareIDIsOfferedAsThePatient(t *testing.T) {
 	t.Parallel()
 	file := "id,bilirubin,albumin,platelets,seen\n"
@@ -345,7 +366,9 @@ func TestASecondPartSparesAFirstOneWithFaultyPatients(t *testing.T) {
 	p.loads(further(1, header, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L"), january)
 	first := ingesttest.Must(p.try(further(2, header, "%[1]s.0,%[2]s,%[3]s,%[4]s,mmol/L"), "source=B&"+february))
 	second := strings.NewReplacer("\n730", "\n731", ",K,4.1,", ",K,4.0,", ",K,4.2,", ",K,4.3,")
-	p.loads(second.Replace(further(2, header, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L")), february)
+	file := second.Replace(further(2, header, "%[1]s,%[2]s,%[3]s,%[4]s,mmol/L"))
+	asked := ingesttest.Must(p.try(file, "source=B&"+february))
+	ingesttest.Must(p.Approve(t.Context(), asked.DeliveryID, "steward", txn.Choices{Mode: "append"}))
 
 	ingesttest.Must(p.Approve(t.Context(), first.DeliveryID, "steward", txn.Choices{}))
 	p.wantRows("results", ",2025-02-", 2*56)

@@ -66,10 +66,6 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 
 	r := c.receipt()
 	r.AddSegments(schema.WithoutTombstones(segments), c.target.Table)
-	c.warnOfMaskedColumns(r)
-	if err := c.checkList(ctx, r); err != nil {
-		return nil, err
-	}
 	hold, err := c.judge(ctx, r)
 	if err != nil {
 		return nil, err

@@ -129,8 +129,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	c.totals.Dates = slots.NewDateCheck(ld.req.Period, target.Table, plan.Fields, plan.Rules.Zone)
 	c.measured = drift.ColumnsOf(ld.snapshot(), target.Table)
 	c.totals.Tests = drift.NewProfile(target.Table, c.measured)
-	roles := check.RoleColumnsOf(ld.snapshot(), target.Table, ld.req.Source)
-	c.roles = check.NewRoles(roles, target.Table, file, plan.Fields)
+	c.roles = check.NewRoles(ld.snapshot(), target.Table, ld.req.Source, file, plan.Fields)
 	if c.intake.Screen != nil {
 		c.lines = c.intake.Screen.Lines(c.editor())
 	}

@@ -20,8 +20,7 @@ import (
 func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	ld, req, table := c.ld, c.ld.req, c.target.Table
 	f := &check.File{
-		Table: table, Period: req.Period, SHA256: ld.sha, Zone: c.config.Plan.Rules.Zone,
-		Totals: c.totals, Tests: c.tests, Roles: c.roles,
+		Table: table, Period: req.Period, Totals: c.totals, Tests: c.tests, Roles: c.roles,
 		Record: ld.memory.Record, Approvals: c.approvals(),
 		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
 		IsFirst:    ld.memory.Previous == nil && req.Amends.IsZero(),
@@ -55,6 +54,11 @@ func (c *conversion) approvals() *check.Approvals {
 
 // judge adds the findings to a receipt and returns the reason to hold the delivery, if any.
 func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ error) {
+	c.warnOfMaskedColumns(r)
+	if err := c.checkList(ctx, r); err != nil {
+		return "", err
+	}
+
 	snap, part := c.ld.snapshot(), c.ld.req.part
 	checks, _, err := check.Of(snap, c.target.Table.ID)
 	if err != nil { // without them, a file would get through that the table's own checks hold

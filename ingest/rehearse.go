@@ -45,10 +45,6 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	r := c.receipt()
 	r.Rehearsal = true
 	r.SetRanges([]schema.Segment{{Rows: c.totals.Rows, Bounds: bounds}}, c.target.Table)
-	c.warnOfMaskedColumns(r)
-	if err := c.checkList(ctx, r); err != nil {
-		return nil, err
-	}
 	hold, err := c.judge(ctx, r)
 	if err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package check
 
 import (
 	"log/slog"
-	"time"
 
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
@@ -15,11 +14,9 @@ import (
 type File struct {
 	Table  *schema.Table // as the load will leave it
 	Period string
-	SHA256 schema.Digest
 	Totals *sink.Totals
 	Roles  *Roles
 	Tests  *drift.Summary // nil if the table declares no tests
-	Zone   *time.Location // in which the file's times were read
 
 	Replaces   bool        // it takes the place of its slot's deliveries, if there are any
 	IsFirst    bool        // its source has no live file yet

@@ -149,7 +149,7 @@ func (h *RowHasher) Hash(b *batch.Batch, columns []int) []uint64 {
 func (f *File) WarnOfUndoneStatements(ctx context.Context, old []*catalog.Delivery, r *receipt.Receipt) {
 	edits := map[schema.ID]bool{}
 	for _, d := range old {
-		if d.Options == stored.StatementOptions() && d.Accepted > 0 {
+		if stored.IsInserted(d) && d.Accepted > 0 {
 			edits[d.ID] = true
 		}
 		if d.Changed.IsZero() {

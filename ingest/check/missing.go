@@ -2,14 +2,12 @@ package check
 
 import (
 	"bytes"
-	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/finding"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/plural"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // required is a column that every row needs: its patient, its test or its time.
@@ -65,16 +63,6 @@ func mayHaveBlanks(v *batch.Vector) bool {
 // isBlank finds the empty cells that are not NULL, because they were quoted or padded.
 func isBlank(cell []byte) bool {
 	return len(cell) == 0 || cell[0] <= ' ' && len(bytes.TrimSpace(cell)) == 0
-}
-
-// earliestTime returns the start of 1901 in the unit of a type. Programs write an empty date as 1899-12-30, 1900-01-01
-// or 0001-01-01.
-func earliestTime(t schema.Type) int64 {
-	micros := time.Date(1901, time.January, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
-	if t.Kind == schema.Date {
-		return schema.DayOf(micros)
-	}
-	return micros
 }
 
 // warnOfMissing finds the rows without a patient, a test or a time.

@@ -21,10 +21,9 @@ import (
 // Roles follows the rows of a file, and finds those that contradict what their columns mean. It needs no earlier file.
 // A nil Roles finds nothing.
 type Roles struct {
-	columns *RoleColumns
-	table   *schema.Table
-	lines   lineIndex
-	rows    int64
+	table *schema.Table
+	lines lineIndex
+	rows  int64
 
 	patient, test, value, unit, time, low, high int // ordinals, or -1
 
@@ -73,36 +72,16 @@ func (s *rowSet) addRow(row int64, lines *lineIndex) {
 
 func (s *rowSet) describe() string { return describeRows(s.Count, s.Lines) }
 
-// RoleColumns names the columns of a table's measure. All are empty if it has none.
-type RoleColumns struct {
-	Test    string
-	Name    string
-	Value   string
-	Unit    string
-	Time    string
-	RefLow  string
-	RefHigh string
-}
-
-// RoleColumnsOf returns nil if nothing suggests that a file has results: its table has no measure, subject or key, and
-// it comes from no source.
-func RoleColumnsOf(snap *catalog.Snapshot, t *schema.Table, source string) *RoleColumns {
+// NewRoles returns nil if nothing suggests that a file has results: its table has no measure, subject or key, and it
+// comes from no source. fields has the field of each column, or -1.
+func NewRoles(snap *catalog.Snapshot, t *schema.Table, source string, file *dialect.File, fields []int) *Roles {
 	m, hasMeasure := measure.Of(snap, t)
 	if t.Reference || !hasMeasure && !t.HasSubject() && !t.HasKey() && source == "" {
 		return nil
 	}
-	return &RoleColumns{
-		Test: m.Test, Name: m.Name, Value: m.Value, Unit: m.Unit, Time: m.Time, RefLow: m.RefLow, RefHigh: m.RefHigh,
-	}
-}
 
-// NewRoles returns nil if m is nil. fields has the field of each column, or -1.
-func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int) *Roles {
-	if m == nil {
-		return nil
-	}
 	r := &Roles{
-		columns: m, table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
+		table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
 		test: t.Column(m.Test), value: t.Column(m.Value), time: t.Column(m.Time),
 		low: t.Column(m.RefLow), high: t.Column(m.RefHigh), unit: t.Column(m.Unit), patient: -1,
 	}
@@ -111,11 +90,12 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 	}
 	r.required = r.requiredColumns(fields)
 	if r.time >= 0 {
-		r.earliest = earliestTime(t.Columns[r.time].Type)
-	}
-	r.horizon = time.Now().AddDate(0, 0, 1).UnixMicro() // a file that is read in the wrong zone is less far ahead
-	if r.time >= 0 && t.Columns[r.time].Type.Kind == schema.Date {
-		r.horizon = schema.DayOf(r.horizon)
+		// Programs write an empty date as 1899-12-30, 1900-01-01 or 0001-01-01.
+		r.earliest = time.Date(1901, time.January, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
+		r.horizon = time.Now().AddDate(0, 0, 1).UnixMicro() // a file that is read in the wrong zone is less far ahead
+		if t.Columns[r.time].Type.Kind == schema.Date {
+			r.earliest, r.horizon = schema.DayOf(r.earliest), schema.DayOf(r.horizon)
+		}
 	}
 
 	for i, c := range t.Columns {
@@ -123,7 +103,9 @@ func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int)
 		isCode := i == r.test || c.Name == m.Unit || c.Name == m.Name
 		isKey := slices.Contains(t.KeyOrdinals(), i) && !isCode && !meaning.Names(c.Name, meaning.Test)
 		if (isPatient || isKey) && c.Type.IsText() && fields[i] >= 0 {
-			r.identifiers = append(r.identifiers, newIdentifiers(i, c.Name, isPatient, &r.lines))
+			r.identifiers = append(r.identifiers, &identifiers{
+				ordinal: i, column: c.Name, isPatient: isPatient, lines: &r.lines, Patterns: map[string]int{},
+			})
 		}
 	}
 	r.cells = r.newCellChecks(file, fields)
@@ -199,9 +181,6 @@ func approximate(v *batch.Vector, row int) float64 {
 	return v.Value(row).Wide().ScaledFloat64(int(v.Type.Scale))
 }
 
-// LimitsAreSwapped reports whether the lower limit is above the upper one in most rows.
-func (r *Roles) LimitsAreSwapped() bool { return r != nil && 2*r.inverted.Count > r.ranges }
-
 // Describe returns "3 rows (lines 2, 7, 9)" for a number of rows, and the indexes of the first ones among the accepted.
 func (r *Roles) Describe(count int64, first []int64) string {
 	var lines []int64
@@ -221,7 +200,8 @@ func (f *File) WarnOfRoles(r *receipt.Receipt) {
 	name := func(ordinal int) string { return f.Table.Columns[ordinal].Name }
 
 	// A laboratory may write 40 to 0 for a range without an end. Swapped columns are never a habit.
-	mayBeHabit := !roles.LimitsAreSwapped() && len(roles.invertedRanges) < maxSubjects
+	areSwapped := 2*roles.inverted.Count > roles.ranges
+	mayBeHabit := !areSwapped && len(roles.invertedRanges) < maxSubjects
 	if !mayBeHabit || !f.Approvals.Cover(slices.Sorted(maps.Keys(roles.invertedRanges))...) {
 		r.Find(finding.MisreadNumber, "the lower limit in column %q is above the upper limit in column %q in %s; "+
 			"check whether the two are swapped", name(roles.low), name(roles.high), roles.inverted.describe())

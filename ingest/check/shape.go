@@ -28,27 +28,18 @@ type identifiers struct {
 	column    string
 	isPatient bool
 
-	identifierCounts
 	lines    *lineIndex
 	previous []byte // the cell that was last examined
-}
 
-type identifierCounts struct {
-	Placeholders rowSet `json:"placeholders"`
-	Exponents    rowSet `json:"exponents"`
-	Fractions    rowSet `json:"fractions"`
+	Placeholders rowSet
+	Exponents    rowSet
+	Fractions    rowSet
 
-	Examined int            `json:"examined"`
-	Patterns map[string]int `json:"patterns"` // see patternOf
-	Shortest int            `json:"shortest"` // of the cells that are all digits
-	Longest  int            `json:"longest"`
-	Zeros    int            `json:"zeros"` // those of them that begin with a zero
-}
-
-func newIdentifiers(ordinal int, column string, isPatient bool, lines *lineIndex) *identifiers {
-	ids := &identifiers{ordinal: ordinal, column: column, isPatient: isPatient, lines: lines}
-	ids.Patterns = map[string]int{}
-	return ids
+	Examined int
+	Patterns map[string]int // see patternOf
+	Shortest int            // of the cells that are all digits
+	Longest  int
+	Zeros    int // those of them that begin with a zero
 }
 
 var exponentCell = regexp.MustCompile(`^\d([.,]\d+[eE]\+?|[eE]\+)\d\d?$`)

@@ -117,10 +117,6 @@ func EmptyHeadings(file *infer.Sniffed) (headings []string) {
 }
 
 func (f *fitter) applyKnown() {
-	var names []string
-	for _, c := range f.Sample.Columns {
-		names = append(names, c.Name)
-	}
 	empty := EmptyHeadings(f.Sample)
 	tests, ofTests := map[string]*profile.Test{}, f.Known.Tests.TestHeadings()
 	for heading, test := range f.Known.Tests {
@@ -128,7 +124,7 @@ func (f *fitter) applyKnown() {
 	}
 	chosen := strings.Split(strings.Join(slices.Collect(maps.Values(f.Choices.Roles)), "|"), "|")
 
-	for i, column := range meaning.Fields(names, f.Sample.Rows) {
+	for i, column := range fieldsOf(f.Sample) {
 		c := &field{Column: column, key: f.Keys[i], spelled: strings.TrimSpace(f.Sample.Headings[i]), judged: -1}
 		c.isEmpty, f.fields = slices.Contains(empty, c.spelled), append(f.fields, c)
 		target, isKnown := f.Known.Columns.Lookup(c.key, c.spelled)
@@ -237,10 +233,9 @@ func (f *fitter) judge() (err error) {
 		if c.basis != undecided && role == meaning.NoRole && c.test == nil && !c.beside {
 			continue
 		}
-		for name, named := range Roles() {
-			if _, isChosen := choices.Roles[name]; named == role && c.basis == byPerson && !isChosen {
-				choices.Roles[name] = c.Heading
-			}
+		name := roleName(role)
+		if _, isChosen := choices.Roles[name]; name != "" && c.basis == byPerson && !isChosen {
+			choices.Roles[name] = c.Heading
 		}
 		c.judged = len(sample.Columns)
 		sample.Columns = append(sample.Columns, f.Sample.Columns[i])
@@ -253,7 +248,7 @@ func (f *fitter) judge() (err error) {
 	switch {
 	case !f.takesTests():
 		choices.Layout = WideLayout
-	case slices.ContainsFunc(f.fields, func(c *field) bool { return c.test != nil }):
+	case f.isWide():
 		choices.Layout = LongLayout
 	}
 	if f.plan, err = choices.Propose(&sample); err != nil {
@@ -286,10 +281,8 @@ func (f *fitter) fieldOf(heading string) *field {
 // holderOf returns the field to which the judge gives a role, or nil.
 func (f *fitter) holderOf(role meaning.Role) *field {
 	judged := f.plan.judged
-	for name, named := range Roles() {
-		if heading, isChosen := f.Choices.Roles[name]; isChosen && named == role {
-			return f.fieldOf(heading)
-		}
+	if heading, isChosen := f.Choices.Roles[roleName(role)]; isChosen {
+		return f.fieldOf(heading)
 	}
 	switch holder := judged.Heading(role); {
 	case role == meaning.Patient && holder == "":
@@ -406,20 +399,24 @@ func (f *fitter) pairFlags() {
 	}
 }
 
+func (f *fitter) has(basis basis) bool {
+	return slices.ContainsFunc(f.fields, func(c *field) bool { return c.basis == basis })
+}
+
+func (f *fitter) isWide() bool {
+	return slices.ContainsFunc(f.fields, func(c *field) bool { return c.test != nil })
+}
+
 func (f *fitter) conclude() *Fit {
 	fit := &Fit{Reading: profile.Reading{Columns: profile.ColumnMap{}, Tests: profile.Tests{}}}
-	has := func(basis basis) bool {
-		return slices.ContainsFunc(f.fields, func(c *field) bool { return c.basis == basis })
-	}
-	isWide := slices.ContainsFunc(f.fields, func(c *field) bool { return c.test != nil })
+	isRenamed, isWide := f.has(byJudge), f.isWide()
 	refusesOthers := f.Table.EffectivePolicy().Columns == schema.ColumnsRefuse
 	_, hasMeasure := measure.Of(f.Snapshot, f.Table)
-	fit.Applies = has(byJudge) || isWide || hasMeasure && refusesOthers && (has(byName) || has(byPerson))
+	fit.Applies = isRenamed || isWide || hasMeasure && refusesOthers && (f.has(byName) || f.has(byPerson))
 
 	// A column that is added to a table with tests would be repeated on each result of its line. And another
 	// hospital's export must not bring patients' names into a table that has none, even if the table takes new columns.
 	var leftOut []*field
-	isRenamed := has(byJudge)
 	for _, c := range f.fields {
 		identifies := isRenamed && c.judged >= 0 && f.plan.Columns[c.judged].Identifies != ""
 		if c.basis == undecided && (refusesOthers || isWide || identifies || f.Table.Column(c.Heading) >= 0) {

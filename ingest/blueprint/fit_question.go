@@ -64,8 +64,8 @@ func (f *fitter) show() *receipt.Question {
 
 // roleName returns one of RoleNames, or "".
 func roleName(role meaning.Role) string {
-	for _, name := range RoleNames() {
-		if Roles()[name] == role {
+	for name, named := range Roles() {
+		if named == role {
 			return name
 		}
 	}
@@ -96,19 +96,17 @@ func (f *fitter) addDoubts(q *receipt.Question, leftOut []*field) {
 	}
 
 	var guessed, unexplained []string
-	isRenamed := false
 	for _, c := range f.fields {
 		_, isChosen := f.Choices.Roles[roleName(f.roleOf(c))]
 		if c.isGuess && !isChosen {
 			guessed = append(guessed, c.spelled)
 		}
-		isRenamed = isRenamed || c.basis == byJudge
 	}
 	// A file that only adds a column to the usual ones may be meant to extend the table.
 	_, hasMeasure := measure.Of(f.Snapshot, f.Table)
 	for _, c := range leftOut {
 		isHarmless := c.judged >= 0 && (c.isEmpty || f.plan.Columns[c.judged].Identifies != "" ||
-			isRenamed && hasMeasure && f.plan.judged.IsIncidental(c.judged))
+			f.has(byJudge) && hasMeasure && f.plan.judged.IsIncidental(c.judged))
 		if !isHarmless && !slices.Contains(f.displaced, c.spelled) {
 			unexplained = append(unexplained, c.spelled)
 		}
@@ -122,11 +120,10 @@ func (f *fitter) addDoubts(q *receipt.Question, leftOut []*field) {
 // addMissingRoles asks for the parts of a result that no field fills. Without those that the table declares, an answer
 // cannot accept the fit as it is.
 func (f *fitter) addMissingRoles(q *receipt.Question, hasMeasure bool) {
-	isWide := slices.ContainsFunc(f.fields, func(c *field) bool { return c.test != nil })
 	for _, role := range []meaning.Role{meaning.Patient, meaning.Time, meaning.Test, meaning.Value} {
 		_, isChosen := f.Choices.Roles[roleName(role)]
 		column, isOfWide := f.roles.Heading(role), role == meaning.Test || role == meaning.Value
-		if !f.isUnfilled(column) || isChosen || isWide && isOfWide {
+		if !f.isUnfilled(column) || isChosen || isOfWide && f.isWide() {
 			continue
 		}
 		q.Doubts = append(q.Doubts, "No heading was found for "+roleInWords(role)+".")

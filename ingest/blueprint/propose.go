@@ -20,9 +20,7 @@ const (
 // "" if no column is to have one. layout is empty unless a person has chosen one.
 func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string) *Blueprint {
 	b := &Blueprint{}
-	var headings []string
 	for _, c := range file.Columns {
-		headings = append(headings, c.Name)
 		b.Columns = append(b.Columns, Column{Heading: c.Name, Name: c.Name, Type: c.Type, OddCells: c.OddCells})
 	}
 	declared := map[meaning.Role]string{}
@@ -35,7 +33,7 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 			declared[role] = meaning.NoColumn
 		}
 	}
-	p := proposer{Blueprint: b, file: file, fields: meaning.Fields(headings, file.Rows)}
+	p := proposer{Blueprint: b, file: file, fields: fieldsOf(file)}
 	p.roles = meaning.Assign(p.fields, declared)
 	b.judged = p.roles
 
@@ -75,6 +73,15 @@ func Propose(file *infer.Sniffed, chosen map[meaning.Role]string, layout string)
 	}
 	b.LeaveRoom()
 	return b
+}
+
+// fieldsOf returns the sampled cells of a file by column, under the names that a load gives them.
+func fieldsOf(file *infer.Sniffed) []meaning.Column {
+	var names []string
+	for _, c := range file.Columns {
+		names = append(names, c.Name)
+	}
+	return meaning.Fields(names, file.Rows)
 }
 
 // headingsIn returns the headings of the columns in a list with | between them.

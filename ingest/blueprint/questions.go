@@ -35,11 +35,9 @@ func roleInWords(role meaning.Role) string {
 }
 
 func (p *proposer) addQuestion(role meaning.Role, why string, choices []string) {
-	for name, named := range Roles() {
-		if named == role && len(choices) > 0 {
-			text := fmt.Sprintf("Which column has %s? %s", roleInWords(role), why)
-			p.Questions = append(p.Questions, Question{Role: name, Text: text, Choices: choices})
-		}
+	if name := roleName(role); name != "" && len(choices) > 0 {
+		text := fmt.Sprintf("Which column has %s? %s", roleInWords(role), why)
+		p.Questions = append(p.Questions, Question{Role: name, Text: text, Choices: choices})
 	}
 }
 

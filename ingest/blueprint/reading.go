@@ -133,12 +133,8 @@ func (b *Blueprint) resultsOf(file *infer.Sniffed) (all []result) {
 	if plan.DropUnfilled(); !plan.HasMeasure() {
 		return nil
 	}
-	var headings []string
-	for _, c := range file.Columns {
-		headings = append(headings, c.Name)
-	}
 	m, cells := plan.Measure, map[string][]string{}
-	for _, field := range meaning.Fields(headings, file.Rows) {
+	for _, field := range fieldsOf(file) {
 		if c := plan.Column(field.Heading); c != nil && c.PartOf != "" && meaning.SpellSigns(field) != nil {
 			field.Cells = meaning.SpellSigns(field)
 		}

@@ -148,12 +148,9 @@ func (l *Loader) verifyHeld(ctx context.Context, h *catalog.Held) (err error) {
 				WithHint("decline it and load the file again")
 		}
 	}
-	for i := range h.Segments {
-		h.Segments[i].Table, h.Segments[i].Delivery = h.Delivery.Table, h.Delivery.ID
-	}
-
 	pointers := make([]*schema.Segment, len(h.Segments))
 	for i := range h.Segments {
+		h.Segments[i].Table, h.Segments[i].Delivery = h.Delivery.Table, h.Delivery.ID
 		pointers[i] = &h.Segments[i]
 	}
 

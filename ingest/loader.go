@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -115,9 +116,7 @@ func assemble(cfg Config) *Loader {
 	if cfg.WithoutLiterals == nil {
 		cfg.WithoutLiterals = func(string) string { return "" }
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cat, ok := cfg.Catalog.(access.Catalog); ok && cfg.Access == nil {
 		cfg.Access = access.NewStore(cat)
 	}

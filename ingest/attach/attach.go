@@ -48,7 +48,7 @@ func RefreshOf(t *schema.Table) *Request {
 type Result struct {
 	Table        *schema.Table
 	Files        int
-	Rows, Bytes  int64
+	Rows         int64
 	CatalogIndex uint64
 	Created      bool // the table is new
 	Unchanged    bool // the same files were already attached, in the same way
@@ -320,7 +320,7 @@ func (a *attachment) command(def *schema.Table) (*catalog.CommitDelivery, error)
 	}
 
 	d.SHA256, d.RecordsIn = digest(cmd.Segments, def), d.Accepted
-	a.out.Files, a.out.Rows, a.out.Bytes = len(a.files), d.Accepted, d.BytesIn
+	a.out.Files, a.out.Rows = len(a.files), d.Accepted
 	return cmd, nil
 }
 

@@ -3,8 +3,8 @@ package attach
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -80,12 +80,7 @@ func (c *concerns) warnings() (all []Warning) {
 // maxNamed keeps a warning short enough for an HTTP header.
 const maxNamed = 10
 
-func abridged(list []string) string {
-	if len(list) > maxNamed {
-		return fmt.Sprintf("%s and %d more", strings.Join(list[:maxNamed], ", "), len(list)-maxNamed)
-	}
-	return strings.Join(list, ", ")
-}
+func abridged(list []string) string { return naming.AbridgeTo(maxNamed, list) }
 
 // compare reports how the columns of a table differ from those that it had.
 func (c *concerns) compare(old, def *schema.Table) {

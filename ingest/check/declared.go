@@ -6,9 +6,9 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/assaydb/assay/ingest/finding"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/receipt"
 )
 
@@ -84,15 +84,11 @@ func (c *comparer) newCodes(ordinal int, old, col *receipt.Column) {
 // listCodes quotes the first few of some codes.
 func listCodes(codes []string) string {
 	const maxListed = 5
-	var named []string
-	for _, code := range slices.Sorted(slices.Values(codes))[:min(len(codes), maxListed)] {
-		named = append(named, strconv.Quote(code))
+	var quoted []string
+	for _, code := range slices.Sorted(slices.Values(codes)) {
+		quoted = append(quoted, strconv.Quote(code))
 	}
-	text := strings.Join(named, ", ")
-	if more := len(codes) - len(named); more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return naming.AbridgeTo(maxListed, quoted)
 }
 
 // leavesRange reports whether a numeric column has left its earlier range by more than that range's width, or has

@@ -1,6 +1,7 @@
 package coverage
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -136,10 +137,7 @@ func ReportOf(
 	}
 
 	slices.SortFunc(names, func(a, b slotName) int {
-		if c := strings.Compare(a.period, b.period); c != 0 {
-			return c
-		}
-		return strings.Compare(a.source, b.source)
+		return cmp.Or(strings.Compare(a.period, b.period), strings.Compare(a.source, b.source))
 	})
 	return func(yield func(*Slot) bool) {
 		for _, n := range names {
@@ -268,8 +266,7 @@ func (f *slotTotals) slot(table string, n slotName) *Slot {
 	switch {
 	case f.live:
 		s.State = Loaded
-		at := time.UnixMicro(f.first).UTC()
-		s.Loaded = &at
+		s.Loaded = new(time.UnixMicro(f.first).UTC())
 		if f.held {
 			s.Marks = append(s.Marks, Held)
 		}

@@ -62,9 +62,13 @@ func (d *Dialect) QuoteField(text string) string {
 	if d.Quote == "" {
 		return strings.ReplaceAll(text, d.Delimiter, " ")
 	}
-	escape := d.Escape
-	if escape != d.Quote {
-		text = strings.ReplaceAll(text, escape, escape+escape)
+	return d.Enclose(text)
+}
+
+// Enclose puts text in the quotes of a dialect that has some, and escapes those inside it.
+func (d *Dialect) Enclose(text string) string {
+	if d.Escape != d.Quote {
+		text = strings.ReplaceAll(text, d.Escape, d.Escape+d.Escape)
 	}
-	return d.Quote + strings.ReplaceAll(text, d.Quote, escape+d.Quote) + d.Quote
+	return d.Quote + strings.ReplaceAll(text, d.Quote, d.Escape+d.Quote) + d.Quote
 }

@@ -64,16 +64,10 @@ func applyChoice(name, value, choice string, chosen *bool) error {
 }
 
 func applyFlag(name, value string, flag **bool) error {
-	switch value {
-	case "":
-	case "1", "true":
-		*flag = new(true)
-	case "0", "false":
-		*flag = new(false)
-	default:
-		return loadoption.BadValue(name, value, "1 or 0")
+	if value != "" {
+		*flag = new(value == "1" || value == "true")
 	}
-	return nil
+	return loadoption.Check(name, value)
 }
 
 // flagValue is the inverse of applyFlag.

@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -19,12 +20,8 @@ const MaxLineBytes = 64 << 20
 
 // WithDefaults replaces zero and out-of-range values.
 func (l Limits) WithDefaults() Limits {
-	if l.LineBytes <= 0 {
-		l.LineBytes = csvscan.DefaultRecordLimit
-	}
-	if l.CellBytes <= 0 {
-		l.CellBytes = csvscan.DefaultRecordLimit
-	}
+	l.LineBytes = cmp.Or(max(l.LineBytes, 0), csvscan.DefaultRecordLimit)
+	l.CellBytes = cmp.Or(max(l.CellBytes, 0), csvscan.DefaultRecordLimit)
 	if l.Columns <= 0 || l.Columns > schema.MaxColumns {
 		l.Columns = schema.MaxColumns
 	}

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
-	"math"
 	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -108,7 +108,7 @@ func normalizeKeys(key []uint64, v *batch.Vector, rank []uint64) {
 		}
 	case v.Type.Class() == schema.ClassFloat64:
 		for i, f := range v.F {
-			key[i] = floatKey(f)
+			key[i] = sortkey.Float64(f)
 		}
 	case v.Type.Kind == schema.Uint64:
 		for i, x := range v.I {
@@ -128,21 +128,6 @@ func clearNulls(key []uint64, v *batch.Vector) {
 			key[i] = 0
 		}
 	}
-}
-
-// floatKey orders doubles as unsigned numbers: -0 like 0, NaN last.
-func floatKey(f float64) uint64 {
-	switch {
-	case f != f:
-		return math.MaxUint64
-	case f == 0:
-		return 1 << 63
-	}
-	b := math.Float64bits(f)
-	if b>>63 == 1 {
-		return ^b
-	}
-	return b | 1<<63
 }
 
 // textRanks ranks flat text. The first eight bytes, compared as one integer, nearly always decide.

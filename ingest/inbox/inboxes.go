@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"os"
@@ -62,12 +63,8 @@ type versions struct{ definitions, states uint64 }
 
 // OpenInboxes starts all stored inboxes.
 func OpenInboxes(cfg Settings) (*Inboxes, error) {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Cluster == nil {
-		cfg.Cluster = standalone(cfg.Node)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	cfg.Cluster = cmp.Or[Cluster](cfg.Cluster, standalone(cfg.Node))
 
 	if err := durable.MkdirAll(cfg.Dir); err != nil {
 		return nil, err

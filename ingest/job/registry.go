@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,15 +84,9 @@ var errCanceled = errors.New("the job was canceled")
 
 // Open loads the job records. Interrupted jobs wait for Resume or FailInterrupted.
 func Open(cfg Config) (*Registry, error) {
-	if cfg.MaxRunning <= 0 {
-		cfg.MaxRunning = DefaultMaxRunning
-	}
-	if cfg.MaxHistory <= 0 {
-		cfg.MaxHistory = DefaultMaxHistory
-	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.MaxRunning = cmp.Or(max(cfg.MaxRunning, 0), DefaultMaxRunning)
+	cfg.MaxHistory = cmp.Or(max(cfg.MaxHistory, 0), DefaultMaxHistory)
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cfg.Cluster == nil {
 		cfg.Cluster = pieces.New(pieces.Config{})
 	}
@@ -184,8 +179,7 @@ func (reg *Registry) run(ctx context.Context, e *entry, do Work) {
 	}
 
 	end := e.Job
-	at := now()
-	end.Ended, end.State = &at, Succeeded
+	end.Ended, end.State = new(now()), Succeeded
 	if err != nil {
 		end.State, end.Failure = Failed, pieces.FailureOf(err)
 		if e.CancelRequested || reg.ctx.Err() != nil {

@@ -28,8 +28,7 @@ func (reg *Registry) FailInterrupted() {
 	for id, e := range reg.interrupted {
 		delete(reg.interrupted, id)
 		end := e.Job
-		at := now()
-		end.Ended, end.State = &at, Failed
+		end.Ended, end.State = new(now()), Failed
 		if e.CancelRequested {
 			end.State = Canceled
 		}

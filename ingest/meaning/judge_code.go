@@ -1,6 +1,7 @@
 package meaning
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -79,12 +80,7 @@ func (f testFit) fillsGapsOf(other testFit) bool {
 			hasCode[cell] = hasCode[cell] || !lacksTest(other.Cells[row])
 		}
 	}
-	for _, has := range hasCode {
-		if !has {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(slices.Collect(maps.Values(hasCode)), false)
 }
 
 // mayBeTest leaves out the columns that also follow the test, but describe something else.

@@ -168,8 +168,7 @@ func (r *Receipt) SetCommit(d *catalog.Delivery) {
 	r.CatalogIndex = d.Added
 	r.Replaced = nil
 	if len(d.Replaced) > 0 {
-		id := d.Replaced[len(d.Replaced)-1]
-		r.Replaced = &id
+		r.Replaced = new(d.Replaced[len(d.Replaced)-1])
 	}
 }
 

@@ -310,10 +310,7 @@ func (e *Editor) spell(value, old string) (_ string, ok bool) {
 	case d.Quote == "":
 		return "", false
 	}
-	if d.Escape != d.Quote {
-		value = strings.ReplaceAll(value, d.Escape, d.Escape+d.Escape)
-	}
-	return d.Quote + strings.ReplaceAll(value, d.Quote, d.Escape+d.Quote) + d.Quote, true
+	return d.Enclose(value), true
 }
 
 func (e *Editor) join(row *Row) string {

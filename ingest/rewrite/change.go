@@ -88,11 +88,8 @@ func (rw *Rewriter) change(ctx context.Context, a *Alteration, moves *renumber.R
 	if a.Table.HasKey() {
 		return rw.commitWithKeys(ctx, a, rows, versions, moves, started)
 	}
-	cmd, err := rw.completeChange(ctx, a.Table, rows, versions)
+	cmd, err := rw.completeChange(ctx, a, rows, versions, moves)
 	if err != nil {
-		return nil, err
-	}
-	if err := rw.carryThroughUpdate(ctx, a, moves); err != nil {
 		return nil, err
 	}
 	return rw.commitVersions(ctx, rw.beginChange(a), cmd, a.Table, started)
@@ -145,18 +142,21 @@ func currentSegments(snap *catalog.Snapshot, d *catalog.Delivery) map[schema.ID]
 	return current
 }
 
-// completeChange writes the receipts of a statement's versions, and returns its command.
+// completeChange writes the receipts of a statement's versions, carries opt-outs over, and returns its command.
 func (rw *Rewriter) completeChange(
-	ctx context.Context, t *schema.Table, rows catalog.ChangeRows, versions []*version,
+	ctx context.Context, a *Alteration, rows catalog.ChangeRows, versions []*version, moves *renumber.Recorder,
 ) (*catalog.ChangeSegments, error) {
-	if err := rw.describeVersions(ctx, t, versions); err != nil {
+	if err := rw.describeVersions(ctx, a.Table, versions); err != nil {
+		return nil, err
+	}
+	if err := rw.writer.Caller(ctx).Rewrite(a.Table, a.Kind); err != nil { // the right may have been revoked since
 		return nil, err
 	}
 	cmd := &catalog.ChangeSegments{Rows: rows}
 	for _, v := range versions {
 		v.addTo(cmd)
 	}
-	return cmd, rw.writer.Caller(ctx).Rewrite(t, rows.Change.Kind) // the right may have been revoked since
+	return cmd, rw.carryThroughUpdate(ctx, a, moves)
 }
 
 // RevertChange restores every delivery that a statement changed.

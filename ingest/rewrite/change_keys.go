@@ -36,11 +36,8 @@ func (rw *Rewriter) commitWithKeys(
 		if err != nil {
 			return nil, err
 		}
-		cmd, err := rw.completeChange(ctx, t, rows, all)
+		cmd, err := rw.completeChange(ctx, a, rows, all, moves)
 		if err != nil {
-			return nil, err
-		}
-		if err := rw.carryThroughUpdate(ctx, a, moves); err != nil {
 			return nil, err
 		}
 

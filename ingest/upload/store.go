@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -117,21 +118,13 @@ type Upload struct {
 
 // Open loads the existing uploads. Call Resume to restart interrupted loads.
 func Open(cfg Config) (*Store, error) {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	orDefault(&cfg.MaxBytes, DefaultMaxBytes)
-	orDefault(&cfg.MaxOpen, DefaultMaxOpen)
-	orDefault(&cfg.Space, DefaultSpace)
-	orDefault(&cfg.Expiry, DefaultExpiry)
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	cfg.MaxBytes = cmp.Or(max(cfg.MaxBytes, 0), DefaultMaxBytes)
+	cfg.MaxOpen = cmp.Or(max(cfg.MaxOpen, 0), DefaultMaxOpen)
+	cfg.Space = cmp.Or(max(cfg.Space, 0), DefaultSpace)
+	cfg.Expiry = cmp.Or(max(cfg.Expiry, 0), DefaultExpiry)
 	s := &Store{cfg: cfg, uploads: map[schema.ID]*upload{}}
 	return s, s.loadRecords()
-}
-
-func orDefault[T int | int64 | time.Duration](v *T, otherwise T) {
-	if *v <= 0 {
-		*v = otherwise
-	}
 }
 
 func (s *Store) path(id schema.ID, suffix string) string {

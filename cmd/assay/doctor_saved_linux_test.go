@@ -39,10 +39,8 @@ func TestDoctorListsSavedStatementsThatAreRefused(t *testing.T) {
 	}})
 	noError(t, err)
 
-	for _, q := range []saved.Query{
-		{Title: "Days", SQL: "SELECT DATE(seen) FROM visits"}, {Title: "Times", SQL: "SELECT * FROM visits"},
-	} {
-		noError(t, c.Call(ctx, http.MethodPost, "/v1/saved", map[string]string{"title": q.Title, "sql": q.SQL}, nil))
+	for title, sql := range map[string]string{"Days": "SELECT DATE(seen) FROM visits", "Times": "SELECT * FROM visits"} {
+		noError(t, c.Call(ctx, http.MethodPost, "/v1/saved", map[string]string{"title": title, "sql": sql}, nil))
 	}
 
 	noError(t, c.Call(ctx, http.MethodPut, "/v1/platform", map[string]string{"time_zone": "Europe/Vienna"}, nil))

@@ -7,6 +7,7 @@
 //	contents.go  hash the cells of the versions that have met
 //	rank.go      rank the versions of each key, and mark the rows that move (within a file, see line_order.go)
 //
+// A statement's rows that arrive as they left are ruled out beforehand (net_change.go).
 // The last pass applies earlier statements (ruling.go), compares patients (patients.go) and counts (count.go).
 // A deletion outlasts its file (deletions.go) and its key (former_key.go).
 //

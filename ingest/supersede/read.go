@@ -24,7 +24,8 @@ type keyReader struct {
 	status status
 	sorter *tupleSorter
 
-	touched keyFilter // the keys that arrive or leave
+	net     netChange
+	touched keyFilter // the keys that arrive or leave, unless net rules them out
 	several keyFilter // those of them that were met again
 	bounds  *keyRange // of touched
 }
@@ -38,6 +39,10 @@ func (c *Comparison) compareKeys(ctx context.Context) error {
 	}
 	defer r.sorter.close()
 
+	var err error
+	if r.net, err = c.findNetChange(ctx, r.hasher); err != nil {
+		return err
+	}
 	changing, err := r.survey(ctx)
 	if err == nil && c.rows > 0 {
 		err = r.collectStaying(ctx)
@@ -94,7 +99,7 @@ func (r *keyReader) surveyKeys(b *cursor) error {
 		switch ok := !isMissing(h); {
 		case !ok && b.in.role == arriving && !isOutOfPlay(b.in.shelf) && settled[row] == 0:
 			return r.errMissingKey(b.in.delivery)
-		case ok && r.touched.add(h):
+		case ok && r.net.mayAffect(h) && r.touched.add(h):
 			r.several.add(h)
 		}
 	}
@@ -220,7 +225,7 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 		hashes := r.hasher.all(b)
 		several := r.several.mayHaveEach(hashes)
 		for row, h := range hashes {
-			if settled[row] != 0 {
+			if settled[row] != 0 || !r.net.mayAffect(h) {
 				continue
 			}
 			if last != nil {

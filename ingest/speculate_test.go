@@ -69,6 +69,9 @@ func outcome(r *rig, table string, rec *ingest.Receipt, err error) string {
 	}
 
 	d, _ := r.log.Snapshot().Delivery(rec.DeliveryID)
+	if h, held := r.log.Snapshot().Held(rec.DeliveryID); held {
+		d = &h.Delivery
+	}
 	x.Replaced = nil
 	b, err := json.MarshalIndent(&x, "", " ")
 	if err != nil {
@@ -149,7 +152,7 @@ func driftingText(r *rand.Rand, rows int) string {
 	var b strings.Builder
 	for j := range columns {
 		columns[j] = column{pick(), pick(), rows}
-		if r.IntN(3) == 0 {
+		if r.IntN(3) == 0 || j == 0 && rows > 10_000 { // only a long file can drift after its head
 			columns[j].at = r.IntN(rows)
 		}
 		fmt.Fprintf(&b, "%scol_%d", ","[:min(j, 1)], j)

@@ -51,6 +51,15 @@ func TestPatientsAreNotMergedInDisguise(t *testing.T) {
 		"SELECT COUNT(DISTINCT patient + 0) FROM labs",
 		"SELECT COUNT(DISTINCT LPAD(patient, 5, '0')) FROM labs",
 		"SELECT COUNT(DISTINCT SUBSTRING(patient, 2)) FROM labs",
+		"SELECT COUNT(DISTINCT SUBSTRING(patient, 2, 4)) FROM labs",
+		"SELECT COUNT(DISTINCT RIGHT(patient, 4)) FROM labs",
+		"SELECT COUNT(DISTINCT LEFT(patient, 8)) FROM labs",
+		"SELECT COUNT(DISTINCT REPLACE(patient, '-', '')) FROM labs",
+		"SELECT COUNT(DISTINCT SUBSTRING_INDEX(patient, '-', 1)) FROM labs",
+		"SELECT COUNT(DISTINCT MD5(REGEXP_SUBSTR(patient, '[0-9]+'))) FROM labs",
+		"SELECT COUNT(*) FROM labs GROUP BY REGEXP_REPLACE(patient, '^0+', '')",
+		"SELECT COUNT(*) FROM (SELECT DISTINCT RIGHT(patient, 3) FROM labs) x",
+		"SELECT COUNT(*) FROM labs a JOIN labs b ON RIGHT(a.patient, 4) = RIGHT(b.patient, 4)",
 		"DELETE FROM labs WHERE patient IN (SELECT patient FROM labs WHERE value = 5)",
 		"UPDATE labs SET value = 0 WHERE patient IN (SELECT patient FROM labs WHERE value = 5)",
 		"UPDATE labs SET value = (SELECT COUNT(*) FROM labs a JOIN labs b USING (patient))",
@@ -84,6 +93,11 @@ func TestSoundUsesOfPatientNumbersRun(t *testing.T) {
 		"SELECT COUNT(DISTINCT TRIM(patient)) FROM labs WHERE _source <> 'H2'":          "3",
 		"SELECT COUNT(DISTINCT TRIM(patient)) FROM labs GROUP BY _source":               "1 | 2 | 2",
 		"SELECT COUNT(*) FROM labs WHERE test = 'K' GROUP BY ROLLUP (_source, patient)": "1 | 1 | 1 | 1 | 2",
+
+		"SELECT COUNT(*) FROM labs GROUP BY RIGHT(patient, 1)":                     "2 | 3",
+		"SELECT COUNT(*) FROM labs GROUP BY LEFT(patient, 3)":                      "1 | 4",
+		"SELECT COUNT(*) FROM labs GROUP BY REGEXP_REPLACE(patient, '[0-9]', '9')": "1 | 4",
+		"SELECT COUNT(DISTINCT RIGHT(patient, 4)) FROM labs GROUP BY _source":      "1 | 2 | 2",
 
 		"SELECT COUNT(DISTINCT IF(value > 4, CONCAT(_source, patient), 'low')) FROM labs": "4",
 

@@ -8,16 +8,20 @@ import (
 )
 
 // A Tracer calls every function of an identifier Derived. TRIM(patient) still tells patients apart, whereas
-// LENGTH(patient) is meant to put many into one group, so BareUses must know which functions are which.
+// LENGTH(patient) is meant to put many into one group, so BareUses must know which functions are which. Any text that
+// is not listed here may be either, as RIGHT(patient, 6) or REGEXP_REPLACE(patient, ...) is, and its rows decide.
 var (
 	// wholeFunctions keep all of their first operand.
 	wholeFunctions = []string{
 		expr.CollationKey, expr.WarnIf, "crc32", "hex", "lower", "ltrim", "md5", "reverse", "rtrim", "sha1", "sha2",
 		"sha256", "sha512", "to_base64", "trim", "upper", "xxhash64",
 	}
-	// formatFunctions keep an identifier whose format the author knows, as REPLACE(patient, '-', '') does.
-	formatFunctions = []string{"as_double", "as_integer", "lpad", "replace", "rpad"}
+	// formatFunctions keep an identifier whose format the author knows, as a cast to a number does.
+	formatFunctions = []string{"as_double", "as_integer"}
 )
+
+// maxBucketChars is the length up to which a part of an identifier is taken for a bucket, whatever the rows are.
+const maxBucketChars = 2
 
 // patientNumber says whether a value tells patients apart. The zero value does not.
 type patientNumber struct {
@@ -27,6 +31,7 @@ type patientNumber struct {
 	computed  bool // by a function, so that different identifiers may have become equal
 	mixed     bool // some rows have another value, such as 'All others'
 	formatted bool // its expression relies on the identifier's format, and would not work on _subject
+	cut       bool // it may have so little of the identifier that it is meant as a bucket
 }
 
 func (p patientNumber) isBare() bool { return len(p.of) > 0 && !p.hasSource }
@@ -36,6 +41,7 @@ func (p patientNumber) with(q patientNumber) patientNumber {
 	return patientNumber{
 		of: union(p.of, q.of), hasSource: p.hasSource || q.hasSource,
 		computed: p.computed || q.computed, mixed: p.mixed || q.mixed, formatted: p.formatted || q.formatted,
+		cut: p.cut || q.cut,
 	}
 }
 
@@ -151,13 +157,12 @@ func (f *bareFinder) numberOfCall(e *expr.Call, in numberScope) (out patientNumb
 		})
 	}
 
-	dropsPrefix := e.Name == "substring" && len(e.Operands) == 2 && isPositive(e.Operands[1])
 	shifts := slices.Contains([]string{"+", "-", "*"}, e.Name) && len(e.Operands) == 2 &&
 		slices.ContainsFunc(e.Operands, expr.IsConstant)
 	switch {
 	case slices.Contains(wholeFunctions, e.Name):
 		return f.number(e.Operands[0], in)
-	case slices.Contains(formatFunctions, e.Name), dropsPrefix:
+	case slices.Contains(formatFunctions, e.Name):
 		out = f.number(e.Operands[0], in)
 		out.formatted = true
 	case e.Name == "concat", e.Name == "concat_ws", shifts:
@@ -165,11 +170,21 @@ func (f *bareFinder) numberOfCall(e *expr.Call, in numberScope) (out patientNumb
 			out = out.with(f.number(operand, in))
 		}
 		out.formatted = out.formatted || shifts
+	case e.Typ.IsText() && len(e.Operands) > 0 && !isBucket(e):
+		if whole := f.number(e.Operands[0], in); whole.isBare() {
+			out = whole
+			out.formatted, out.cut = true, true
+		}
 	}
 	return out
 }
 
-func isPositive(e expr.Expr) bool {
-	l, ok := expr.Simplify(e, &expr.Env{}).(*expr.Literal)
-	return ok && l.Value.Type.IsInteger() && l.Value.I > 0
+// isBucket recognizes LEFT(patient, 1) and the like.
+func isBucket(e *expr.Call) bool {
+	endsInLength := e.Name == "left" || e.Name == "right" || e.Name == "substring" && len(e.Operands) == 3
+	if !endsInLength {
+		return false
+	}
+	length, ok := expr.Simplify(e.Operands[len(e.Operands)-1], &expr.Env{}).(*expr.Literal)
+	return ok && length.Value.Type.IsInteger() && length.Value.I <= maxBucketChars
 }

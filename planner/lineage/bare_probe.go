@@ -56,6 +56,7 @@ type prober struct {
 func (p prober) probe(site bareSite) logical.Node {
 	in := p.Trace(site.rows)
 	rows, people := site.rows, 0
+	var last expr.Expr // the use whose person the rows end in
 	for _, e := range site.uses {
 		column := identifierIn(e, in)
 		if column < 0 {
@@ -65,13 +66,48 @@ func (p prober) probe(site bareSite) logical.Node {
 			return nil
 		}
 		people++
+		last = e
+	}
+	if people == 0 {
+		return nil
 	}
 
+	merged := mergedPeople(site, rows, people)
+	if site.cut {
+		return &logical.Join{Kind: logical.SemiJoin, Left: merged, Right: tellsMostApart(rows, last)}
+	}
+	return merged
+}
+
+// tellsMostApart returns a plan that has a row if a value has at least nine variants for ten patients of a source. It
+// is then used as their number, and not as a bucket. rows end in the person.
+func tellsMostApart(rows logical.Node, value expr.Expr) logical.Node {
+	person := logical.ColumnRefs(rows)[logical.Width(rows)-personColumns:]
+	people := &logical.Aggregate{
+		Input: rows, Keys: []expr.Expr{value, person[1], person[0]}, Names: []string{"value", "source", "number"},
+	}
+	count := must(logical.CountCall())
+	variants := &logical.Aggregate{
+		Input: people, Keys: logical.ColumnRefs(people)[:2], Names: people.Names[:2], Calls: []logical.Call{count},
+	}
+	mean := must(logical.ResolveCall("avg", logical.ColumnRef(variants, 2)))
+	perVariant := &logical.Aggregate{Input: variants, Calls: []logical.Call{mean}}
+	most := &expr.Literal{Value: schema.Value{Type: schema.TypeDouble, F: 10.0 / 9}}
+	return &logical.Filter{Input: perVariant, Cond: must(expr.NewCall("<=", logical.ColumnRef(perVariant, 0), most))}
+}
+
+func must[T any](out T, err error) T {
+	if err != nil {
+		panic("BUG: a probe of patients' numbers does not resolve: " + err.Error())
+	}
+	return out
+}
+
+// mergedPeople returns a plan that has a row if a site takes patients of two sources for one. rows end in one person,
+// or in the two that a join pairs.
+func mergedPeople(site bareSite, rows logical.Node, people int) logical.Node {
 	number, source := logical.Width(rows)-personColumns, logical.Width(rows)-1
-	switch people {
-	case 0:
-		return nil
-	case 2: // a pair of two sources
+	if people == 2 {
 		return &logical.Filter{Input: rows, Cond: differ(rows, source-personColumns, source)}
 	}
 
@@ -104,11 +140,7 @@ func differ(n logical.Node, a, b int) expr.Expr {
 }
 
 func aggregateOfText(name string, n logical.Node, column int) logical.Call {
-	call, err := logical.ResolveCall(name, logical.ColumnRef(n, column))
-	if err != nil {
-		panic("BUG: " + name + " of a text does not resolve")
-	}
-	return call
+	return must(logical.ResolveCall(name, logical.ColumnRef(n, column)))
 }
 
 // carry returns the rows of n, followed by the person whom a column identifies, or nil.

@@ -173,10 +173,11 @@ func TestRefusalTellsNothingThatItsReaderMayNotRead(t *testing.T) {
 	cy.expect("SELECT mean FROM means", "4.45000", "")
 	cy.expect("SELECT u, AVG(v) FROM whole WHERE test = 'GLU' GROUP BY 1", "mg/dL,90.00000 | mmol/L,5.00000", "")
 	cy.expect("SELECT AVG(v) FROM whole WHERE test = 'K'", "4.45000", "")
-	cy.expect("SELECT COUNT(*) FROM bare WHERE id IN (107, 108) AND value > 1", "2", "") // or it would tell of units
 	for _, sql := range []string{
 		"SELECT id FROM high WHERE patient = 'P1'", "SELECT id FROM high WHERE patient = 'P2'", "SELECT * FROM mixed",
 		"SELECT AVG(v) FROM whole WHERE test = 'GLU'",
+		"SELECT COUNT(*) FROM bare WHERE id IN (107, 108) AND value > 1",
+		"SELECT COUNT(*) FROM bare WHERE id IN (1, 2) AND value > 1", // or it would tell which rows agree in their unit
 	} {
 		doubts, text := cy.refusalOf(sql)
 		if strings.Contains(text, "CRP") || strings.Contains(text, `"value"`) || doubts.Corrected != "" {

@@ -149,7 +149,10 @@ func TestStandardViewObeysRights(t *testing.T) {
 	if a, err := s.as("few").try(planner.Request{SQL: values}); err == nil {
 		t.Errorf("converted values tell of a hidden unit: %+v", a)
 	}
-	if a := s.as("few").sql("SELECT AVG(value) FROM labs"); a.warnings != "" {
+	if _, text := s.as("few").refusalOf("SELECT AVG(value) FROM labs"); strings.Contains(text, `"unit"`) {
+		t.Errorf("a refusal names a hidden column: %s", text)
+	}
+	if a := s.as("few").sql("SELECT value FROM labs"); a.warnings != "" {
 		t.Errorf("a warning names a hidden column: %s", a.warnings)
 	}
 }

@@ -92,6 +92,9 @@ func (s *execution) addFinding(b *bind.Binder, to *Doubts, d doubt.Doubt) {
 	f := correction.Finding{Figure: *d.Figure, Code: d.Code}
 	message := "results that come through a view with its owner's rights give cause for " + d.Code +
 		"; its owner sees the details by running its query"
+	if d.Figure.IsAnonymous {
+		message = d.Message
+	}
 	s.env.Steps.Try(func() {
 		tree := d.Figure.Tally()
 		if tree == nil {

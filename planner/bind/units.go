@@ -59,17 +59,7 @@ func (b *tableBinder) noteUnits(t *schema.Table, a Access) error {
 	meaning.Results = slices.DeleteFunc(meaning.Results, func(r measure.Result) bool {
 		return a.Hidden[t.Columns[r.Value].ID]
 	})
-	for i := range meaning.Results {
-		r := &meaning.Results[i]
-		if r.Unit >= 0 && !a.shows(t.Columns[r.Unit].ID) {
-			r.Copied = false // its test must not stand in for it
-		}
-		for _, label := range []*int{&r.Unit, &r.Test, &r.Name} {
-			if *label >= 0 && !a.shows(t.Columns[*label].ID) {
-				*label = -1
-			}
-		}
-	}
+	meaning.Hide(func(column int) bool { return a.shows(t.Columns[column].ID) })
 	// The owner of a view may see columns that are hidden where the reader names the table itself.
 	if _, known := b.totals.units[t]; hasMeaning && (!known || !b.catalog.borrowed) {
 		b.totals.units[t] = meaning

@@ -22,6 +22,8 @@ type Figure struct {
 
 	// Tally returns a plan that counts the doubtful rows, or nil if the reader may not learn of them. See [Tally].
 	Tally func() logical.Node
+	// IsAnonymous means that the doubt's message names nothing, so that even a reader without a tally may get it.
+	IsAnonymous bool
 }
 
 // Tally counts the rows of some ways by their two carried columns, which are the test and the unit as texts. It returns

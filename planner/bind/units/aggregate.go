@@ -67,11 +67,9 @@ type subsetKey struct {
 
 func (c *checker) visitAggregate(n *logical.Aggregate, in, out *rows) {
 	g := &grouping{group: &group{}, node: n, in: in, known: slices.Clone(in.fixed)}
-	var common []int // the keys of every grouping set
-	for i, key := range n.Keys {
-		if !slices.ContainsFunc(n.Sets, func(set []int) bool { return !slices.Contains(set, i) }) {
-			g.known, g.keys, common = append(g.known, in.origins(key)...), append(g.keys, key), append(common, i)
-		}
+	common := c.havings.CommonKeys(n, c.budget)
+	for _, i := range common {
+		g.known, g.keys = append(g.known, in.origins(n.Keys[i])...), append(g.keys, n.Keys[i])
 	}
 	labels := in.labelsAmong(g.keys)
 	g.labels = labels

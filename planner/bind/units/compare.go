@@ -184,7 +184,7 @@ func (r *rows) pairs(a, b expr.Expr, ifSameTest bool) (found []mixture) {
 	}
 	for _, x := range left {
 		for _, y := range right {
-			hasUnits := x.role == value && y.role == value && x.of.unitColumn() >= 0 && y.of.unitColumn() >= 0
+			hasUnits := x.role == value && y.role == value && x.of.hasUnits() && y.of.hasUnits()
 			if !hasUnits || r.haveOneUnit([]origin{x, y}) {
 				continue
 			}

@@ -13,6 +13,7 @@
 //	lookup.go     tables that are joined by the unit, the test or the hospital
 //	aggregate.go  uses in groups and windows; compare.go has those in comparisons, orders and formulas
 //	meaning.go    where results begin
+//	concealed.go  results whose unit the reader may not see
 //	mixture.go    Check, and its messages; probe.go has the probes
 //
 // Only packages bind and store call it. It has no state and no goroutines.

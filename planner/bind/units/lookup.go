@@ -7,10 +7,13 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// lookup is the range of columns of a joined table that has no results, such as a list of thresholds.
-type lookup struct{ from, to int }
+// lookup lists the columns, in order, of a joined table that has no results, such as a list of thresholds.
+type lookup []int
 
-func (l lookup) has(column int) bool { return column >= l.from && column < l.to }
+func (l lookup) has(column int) bool {
+	_, found := slices.BinarySearch(l, column)
+	return found
+}
 
 // markLookups gives roles to the columns of the tables that a node joins by the unit, the test or the hospital.
 func (r *rows) markLookups(n logical.Node) {
@@ -22,7 +25,7 @@ func (r *rows) markLookups(n logical.Node) {
 
 	first := 0
 	for _, input := range n.Inputs() {
-		for _, l := range r.lookupsIn(input, first) {
+		for _, l := range r.lookupsIn(input, logical.Ordinals(first, logical.Width(input))) {
 			for _, condition := range logical.Expressions(n) {
 				r.markLookup(l, condition)
 			}
@@ -31,25 +34,37 @@ func (r *rows) markLookups(n logical.Node) {
 	}
 }
 
-// lookupsIn returns those among the tables of a node, whose columns begin at first.
-func (r *rows) lookupsIn(n logical.Node, first int) []lookup {
-	whole := lookup{first, first + logical.Width(n)}
-	hasResults := func(own []origin) bool {
-		return slices.ContainsFunc(own, func(o origin) bool { return o.of != nil })
+// lookupsIn returns those among the tables of a node. at has the ordinal of each of its columns in these rows, or -1.
+func (r *rows) lookupsIn(n logical.Node, at []int) []lookup {
+	hasResults := func(column int) bool {
+		return column >= 0 && slices.ContainsFunc(r.columns[column], func(o origin) bool { return o.of != nil })
 	}
-	if !slices.ContainsFunc(r.columns[whole.from:whole.to], hasResults) {
+	if !slices.ContainsFunc(at, hasResults) {
+		whole := slices.DeleteFunc(slices.Clone(at), func(column int) bool { return column < 0 })
+		slices.Sort(whole)
 		return []lookup{whole}
 	}
 
 	switch n := n.(type) {
 	case *logical.Filter:
-		return r.lookupsIn(n.Input, first)
+		return r.lookupsIn(n.Input, at)
+	case *logical.Project: // a join that has gained the signs of its values is below one
+		below := slices.Repeat([]int{-1}, logical.Width(n.Input))
+		r.budget.Charge(len(below) / maxSearched)
+		for i, e := range n.Exprs {
+			column, isPlain := e.(*expr.Column)
+			if !isPlain {
+				return nil
+			}
+			below[column.Index] = at[i]
+		}
+		return r.lookupsIn(n.Input, below)
 	case *logical.Join:
-		left := r.lookupsIn(n.Left, first)
+		left := r.lookupsIn(n.Left, at[:logical.Width(n.Left)])
 		if !n.Kind.OutputsRight() {
 			return left
 		}
-		return append(left, r.lookupsIn(n.Right, first+logical.Width(n.Left))...)
+		return append(left, r.lookupsIn(n.Right, at[logical.Width(n.Left):])...)
 	}
 	return nil
 }
@@ -83,7 +98,7 @@ func (r *rows) markLookup(l lookup, condition expr.Expr) {
 	}
 
 	isCopied := false // sites below may share the list
-	for column := l.from; column < l.to; column++ {
+	for _, column := range l {
 		own := r.columns[column]
 		if slices.Contains(others, column) || hasRole(own, factor, standardUnit) {
 			continue

@@ -1,6 +1,7 @@
 package units
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/doubt"
@@ -15,6 +16,9 @@ import (
 type Meaning struct {
 	Results []measure.Result
 	Mapping bool
+
+	// HiddenUnits has, by the ordinal of a value, the column that tells its units apart, if the reader may not see it.
+	HiddenUnits map[int]int
 }
 
 // MeaningOf returns that of a table, for a reader of all its columns.
@@ -23,13 +27,32 @@ func MeaningOf(snap measure.Snapshot, t *schema.Table) Meaning {
 	return Meaning{Results: results, Mapping: len(results) == 0 && t.ID != 0 && measure.IsMapping(snap, t)}
 }
 
-// results are the values of one column, at the node where they begin: a scan, or the top of a standard view.
+// Hide removes what a reader does not see as it is stored.
+func (m *Meaning) Hide(shows func(column int) bool) {
+	m.HiddenUnits = map[int]int{}
+	for i := range m.Results {
+		r := &m.Results[i]
+		if at := (&results{Result: *r}).unitColumn(); at >= 0 && !shows(at) {
+			m.HiddenUnits[r.Value] = at
+		}
+		for _, label := range []*int{&r.Unit, &r.Test, &r.Name} {
+			if *label >= 0 && !shows(*label) {
+				*label = -1
+			}
+		}
+	}
+}
+
+// results are the values of one column, at the node where they begin: a scan, the top of a standard view, or that
+// of a view which leaves their labels out.
 type results struct {
 	measure.Result // ordinals in that node
 
 	node  logical.Node
 	table *schema.Table
 	kind  kind
+
+	concealed bool // they have units that the reader may not see; see concealed.go
 }
 
 type kind uint8
@@ -47,7 +70,7 @@ func (c *checker) resultsAt(n logical.Node) (all []*results) {
 		add := func(k kind, value, unit, test string) {
 			r := measure.Result{Value: at(value), Unit: at(unit), Test: at(test), Name: -1}
 			if min(r.Value, r.Unit, r.Test) >= 0 {
-				all = append(all, &results{r, n, v.table, k})
+				all = append(all, &results{Result: r, node: n, table: v.table, kind: k})
 			}
 		}
 		add(standard, measure.ValueColumn, measure.UnitColumn, measure.CodeColumn)
@@ -57,7 +80,8 @@ func (c *checker) resultsAt(n logical.Node) (all []*results) {
 
 	if t := tableAt(n); t != nil {
 		for _, r := range c.tables[t].Results {
-			all = append(all, &results{r, n, t, asStored})
+			_, concealed := c.tables[t].HiddenUnits[r.Value]
+			all = append(all, &results{Result: r, node: n, table: t, concealed: concealed})
 		}
 	}
 	return all
@@ -88,7 +112,7 @@ func (r *results) setOrigins(out [][]origin) {
 	if r.kind == standard {
 		add(r.Test, code)
 	}
-	if r.Unit < 0 {
+	if r.Unit < 0 && !r.concealed {
 		add(r.unitColumn(), code)
 	}
 }
@@ -96,14 +120,15 @@ func (r *results) setOrigins(out [][]origin) {
 // unitColumn returns the column that tells the units apart, or -1. A copy that has left the unit out has the test for
 // that: whoever made it was warned if a test had several.
 func (r *results) unitColumn() int {
-	switch {
-	case r.Unit >= 0 || !r.Copied:
+	if r.Unit >= 0 || !r.Copied && !r.concealed {
 		return r.Unit
-	case r.Test >= 0:
-		return r.Test
 	}
-	return r.Name
+	return r.testColumn()
 }
+
+func (r *results) testColumn() int { return firstFound(r.Test, r.Name) }
+
+func (r *results) hasUnits() bool { return r.concealed || r.unitColumn() >= 0 }
 
 // column returns the ordinal of a label, or -1.
 func (r *results) column(label role) int {
@@ -127,27 +152,37 @@ func (r *results) beginAt(n logical.Node) bool {
 // labelOf returns the reported.LabelOf for the unit, test or name of values. It is NULL only where they are.
 func (c *checker) labelOf(label role) func(logical.Node, int) expr.Expr {
 	return func(n logical.Node, column int) expr.Expr {
-		if view, ok := n.(*logical.Barrier); ok && c.concealing[view.View] {
-			return &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)}
+		if view, ok := n.(*logical.Barrier); ok {
+			if r := c.atViews[viewColumn{view.View, column}]; r != nil { // no probe of a site may look inside
+				return cmp.Or[expr.Expr](r.label(n, label), &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)})
+			}
 		}
 		for _, r := range slices.Concat(c.resultsAt(n), c.passedByView(n)) {
 			if r.Value != column {
 				continue
 			}
-			number := logical.ColumnRef(n, column)
-			if at := r.column(label); at >= 0 {
-				text := orEmpty(asText(logical.ColumnRef(n, at)))
-				if label == unit {
-					text = withCapitalLiter(text)
-				}
-				return only(call("is not null", number), text)
-			}
-			if label == test { // a column without tests is a test of its own
-				return only(call("is not null", number), literal.Text(number.Name))
+			if text := r.label(n, label); text != nil {
+				return text
 			}
 		}
 		return nil
 	}
+}
+
+// label returns the unit, test or name of the value over a node with the results' columns, or nil.
+func (r *results) label(n logical.Node, what role) expr.Expr {
+	number := logical.ColumnRef(n, r.Value)
+	if at := r.column(what); at >= 0 {
+		text := orEmpty(asText(logical.ColumnRef(n, at)))
+		if what == unit {
+			text = withCapitalLiter(text)
+		}
+		return only(call("is not null", number), text)
+	}
+	if what == test { // a column without tests is a test of its own
+		return only(call("is not null", number), literal.Text(number.Name))
+	}
+	return nil
 }
 
 // passedByView returns the table's own results among the columns of a standard view. A label that begins there leaves
@@ -163,7 +198,7 @@ func (c *checker) passedByView(n logical.Node) (all []*results) {
 				*column = slices.Index(v.Names, v.table.Columns[*column].Name)
 			}
 		}
-		all = append(all, &results{r, n, v.table, asStored})
+		all = append(all, &results{Result: r, node: n, table: v.table})
 	}
 	return all
 }

@@ -84,7 +84,7 @@ func (o origin) hasUnitIn(known []origin) bool {
 	if o.role == standardValue {
 		return hasRole(known, standardUnit)
 	}
-	return o.hasIn(unit, known) || o.hasIn(code, known) || o.of.unitColumn() < 0
+	return !o.of.concealed && (o.hasIn(unit, known) || o.hasIn(code, known) || o.of.unitColumn() < 0)
 }
 
 // labelsIn returns the labels among some origins. No other role can settle a mixture.
@@ -153,6 +153,9 @@ func Check(
 
 	messages := map[wording]string{}
 	messageOf := func(m mixture) string {
+		if m.isConcealed() {
+			return concealedMessage
+		}
 		if m.of != nil && c.borrowed[m.of.node] {
 			return borrowedMessage
 		}
@@ -164,7 +167,7 @@ func Check(
 	}
 
 	c.mixtures = slices.DeleteFunc(c.mixtures, func(m mixture) bool {
-		return m.tally != nil && m.tally.shown || m.verb == returned && messageOf(m) == borrowedMessage
+		return m.tally != nil && m.tally.shown || m.verb == returned && namesNothing(messageOf(m))
 	})
 	for _, how := range []verb{aggregated, compared, combined, grouped, listed, returned} {
 		isRaised := map[string]bool{}
@@ -178,8 +181,10 @@ func Check(
 				isOther := func(other mixture) bool { return other.verb != how || messageOf(other) != d.Message }
 				return slices.DeleteFunc(slices.Clone(c.mixtures), isOther)
 			}
-			d.Minor = d.Minor || d.Message == borrowedMessage // a dry run must not tell what the view computes
-			if how != returned {
+			d.Minor = d.Minor || namesNothing(d.Message) // a dry run must not tell what the view computes
+			if m.isConcealed() {
+				d.Figure = &doubt.Figure{Tally: func() logical.Node { return nil }, IsAnonymous: true}
+			} else if how != returned {
 				d.Figure = c.figure(n, m.of, alike)
 			}
 			d.Test = doubt.Deferred(func() doubt.Test { return c.test(n, alike()) })
@@ -241,6 +246,10 @@ func (c *checker) checkColumns(n logical.Node, in rows) {
 // borrowedMessage names nothing, because the reader may know nothing of the view's tables.
 const borrowedMessage = "results that come through a view with its owner's rights have several units; " +
 	"group by the unit if the view has it, or ask its owner, who sees the details by running its query"
+
+func namesNothing(message string) bool {
+	return message == borrowedMessage || message == concealedMessage
+}
 
 // wording has all that the message of a mixture depends on.
 type wording struct {

@@ -16,6 +16,9 @@ func (c *checker) test(root logical.Node, list []mixture) doubt.Test {
 	if list[0].role == standardValue { // converted by hand, so that no column is known to have the unit
 		return doubt.Test{}
 	}
+	if list[0].isConcealed() {
+		return c.testConcealed(root, list)
+	}
 
 	all, early := c.testAll(root, list)
 	out := doubt.AllOf(all, doubt.Deferred(func() doubt.Test {
@@ -89,7 +92,7 @@ func (c *checker) testAll(root logical.Node, list []mixture) (_ doubt.Test, earl
 			seen[m.at], values = true, merge(c.valuesAt(m.at), m.origin)
 		}
 		for _, o := range values {
-			if o.role != value || o.of.unitColumn() < 0 {
+			if o.role != value || o.of.concealed || o.of.unitColumn() < 0 {
 				continue
 			}
 			if m.by != by || o.of.column(by) < 0 {

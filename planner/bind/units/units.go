@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/catalog"
@@ -18,39 +19,19 @@ type checker struct {
 	budget       *steps.Budget
 	mixtures     []mixture
 	inputs       map[logical.Node]*rows // see rowsAt
-	feedsFigures bool                   // the output is stored, or the rows of a recursion
+	havings      doubt.Havings
+	feedsFigures bool // the output is stored, or the rows of a recursion
 
-	viewDepth  int                   // how many views with their owners' rights enclose the visited node
-	borrowed   map[logical.Node]bool // the nodes within such views
-	concealing map[string]bool       // the names of those that return a value without its labels
+	viewDepth int                     // how many views with their owners' rights enclose the visited node
+	borrowed  map[logical.Node]bool   // the nodes within such views
+	atViews   map[viewColumn]*results // the values that such views return without their labels
 }
 
 func newChecker(tables map[*schema.Table]Meaning) *checker {
 	return &checker{
 		tables: tables, inputs: map[logical.Node]*rows{},
-		borrowed: map[logical.Node]bool{}, concealing: map[string]bool{},
+		borrowed: map[logical.Node]bool{}, atViews: map[viewColumn]*results{},
 	}
-}
-
-// visitBorrowed checks the figures that a view with its owner's rights computes. A value that leaves it is followed
-// only beside its test and unit, since a reader's probes would otherwise tell which rows agree in those.
-func (c *checker) visitBorrowed(view *logical.Barrier) rows {
-	c.viewDepth++
-	out := c.visit(view.Input)
-	c.viewDepth--
-
-	shown := labelsIn(out.columns...)
-	isConcealed := func(o origin) bool {
-		return !o.isLabel() && (o.of == nil || !o.hasUnitIn(shown) || o.of.Test >= 0 && !o.hasIn(test, shown))
-	}
-	out.nodes, out.columns = []logical.Node{view}, slices.Clone(out.columns)
-	for i, origins := range out.columns {
-		out.columns[i] = slices.DeleteFunc(slices.Clone(origins), isConcealed)
-		if hasValue(origins) && !hasValue(out.columns[i]) {
-			c.concealing[view.View] = true
-		}
-	}
-	return out
 }
 
 // visit returns the rows of a plan. Its lists of columns and of fixed origins may be those that sites below still read,
@@ -65,6 +46,7 @@ func (c *checker) visit(n logical.Node) rows {
 		c.borrowed[n] = true
 	}
 
+	c.havings.Visit(n)
 	in := rows{nodes: n.Inputs(), budget: c.budget}
 	inherited := 0 // the comparisons of the first input, which is mostly the only one that has any
 	for i, input := range in.nodes {

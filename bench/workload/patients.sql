@@ -29,7 +29,7 @@ SELECT test, COUNT(*), MEDIAN(minutes), PERCENTILE_CONT(minutes, 0.9), COUNT_IF(
 FROM (SELECT test, (UNIX_TIMESTAMP(reported) - UNIX_TIMESTAMP(taken)) DIV 60 AS minutes FROM labs) t GROUP BY test;
 -- C06
 SELECT COUNT(value_std), COUNT_IF(value__comparator = '<'), AVG(IF(value__comparator = '<', 0, value_std)),
-  AVG(IF(value__comparator = '<', value_std / 2, value_std)), AVG(value_std)
+  AVG(IF(value__comparator = '<', value_std / 2, value_std)), AVG(LIMITS_AS(value_std, 'limit'))
 FROM labs_standard WHERE code_std = 'CRP';
 
 -- Counts of cohorts: a result after another; repeated results without a drug; a ward, and a result after a drug.

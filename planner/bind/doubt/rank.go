@@ -7,14 +7,9 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// RankedBy returns the input columns that first decide the order of a top N or a window: the leading key, and any
-// before it that only place NULLs. Later keys may be the binder's own, which break ties.
-func RankedBy(n logical.Node) (columns []int) {
-	_, columns = RankedWithin(n, func(int) bool { return false })
-	return columns
-}
-
-// RankedWithin is RankedBy after the leading keys that only form groups, such as test in ORDER BY test, value DESC.
+// RankedWithin returns the leading keys of a top N or a window that only form groups, such as test in ORDER BY test,
+// value DESC. columns first decide the order within those: the next key, and any before it that only place NULLs. Later
+// keys may be the binder's own, which break ties.
 func RankedWithin(n logical.Node, formsGroups func(column int) bool) (groups, columns []int) {
 	var keys []logical.SortKey
 	switch n := n.(type) {

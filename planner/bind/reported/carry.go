@@ -161,13 +161,18 @@ func monotoneOperand(e expr.Expr) expr.Expr {
 	return nil
 }
 
-func subtractsConstant(e expr.Expr) bool {
+// subtracts reports whether a sum or a difference may be less than the value that it starts from.
+func subtracts(e expr.Expr) bool {
 	isNegative := func(x expr.Expr) bool {
 		number, ok := constantNumber(x)
 		return ok && number < 0
 	}
 	args := e.Args()
-	return isCall(e, "-") && isPositive(args[len(args)-1]) || isCall(e, "+") && slices.ContainsFunc(args, isNegative)
+	if isCall(e, "-") {
+		subtrahend := args[len(args)-1]
+		return isPositive(subtrahend) || !isConstant(subtrahend)
+	}
+	return isCall(e, "+") && slices.ContainsFunc(args, isNegative)
 }
 
 func isNumber(e expr.Expr) bool {

@@ -38,7 +38,9 @@ type origin struct {
 	role     schema.Role
 	base     bool
 	computed bool // the value has lost the companion on its way
-	lowered  bool // a constant has been subtracted, so the value may be negative even below a positive limit
+	lowered  bool // something has been subtracted, so the value may be negative even below a positive limit
+	decided  bool // the query has said how the limits of the value count; see decide.go
+	picked   bool // it comes from another row, as with LAG
 }
 
 func (o origin) samePart(other origin) bool { return o.part == other.part }
@@ -72,10 +74,18 @@ type place struct {
 
 type checker struct {
 	findings []finding
-	handled  map[part]bool // read by a condition, a grouping key or an aggregate
+	handled  map[part]bool // a word that the query reads, or a sign that it shows in some form
 	ranked   []finding     // they decide which rows a top N or a window takes
-	at       *place        // where the checker is
+	merged   []finding     // at a DISTINCT whose rows nothing has counted yet
+	tested   []origin      // the signs that conditions have read so far
+	havings  doubt.Havings
+	at       *place // where the checker is
 	budget   *steps.Budget
+}
+
+// dropFindings removes some of the findings after the first known ones.
+func (c *checker) dropFindings(known int, drops func(finding) bool) {
+	c.findings = append(c.findings[:known], slices.DeleteFunc(c.findings[known:], drops)...)
 }
 
 // Check returns a doubt for each column of a resolved plan that is used without a companion that may hold values.
@@ -88,11 +98,11 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	delivered, fields := map[part]bool{}, n.Fields()
 	for i, origins := range columns {
 		for _, o := range origins {
-			if o.base {
+			if !o.base {
+				delivered[o.part] = true
+			} else if !o.decided {
 				c.record(o, output, outputName(n, i))
 				c.findings[len(c.findings)-1].isNumber = fields[i].Type.IsNumeric()
-			} else {
-				delivered[o.part] = true
 			}
 		}
 	}
@@ -122,12 +132,16 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	var out []doubt.Doubt
 	raised := map[part]bool{}
 	for _, f := range slices.Concat(figures, unshown) {
-		if !c.handled[f.part] && !raised[f.part] && tables.MayHold(f.scan, f.column) {
+		isHandled := c.handled[f.part] && f.role == schema.TextRole
+		if !isHandled && !raised[f.part] && tables.MayHold(f.scan, f.column) {
 			j := judge{f, n, tables}
 			d := j.doubt(figures, unshown, unshown)
 			d.Figure, raised[f.part] = j.figure(), true
 			out = append(out, d)
 		}
+	}
+	if output == Stored {
+		out = append(out, loweredLimits(n, columns, tables)...)
 	}
 	for _, f := range cells {
 		if !c.handled[f.part] && len(out) < maxDoubts && tables.MayHold(f.scan, f.column) {
@@ -151,7 +165,9 @@ func (c *checker) visit(n logical.Node) [][]origin {
 		return policy.visit(b.Input)
 	}
 
+	c.havings.Visit(n)
 	var in [][]origin
+	mergedElsewhere := len(c.merged)
 	for i, input := range n.Inputs() {
 		if columns := c.visit(input); i == 0 {
 			in = columns
@@ -161,19 +177,27 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	}
 	logical.ChargeNode(c.budget, n)
 
-	for _, column := range doubt.RankedBy(n) {
+	alike := c.groupedBy(partitionOf(n), in)
+	_, ranked := rankedWithin(n, in)
+	for _, column := range ranked {
 		at := &place{node: n, in: in, expr: logical.ColumnRef(n.Inputs()[0], column), use: compared}
-		for _, o := range in[column] {
-			if !ordersBySign(n, in, o.part) {
+		for _, o := range alike[column] {
+			if !o.decided && !ordersBySign(n, in, o.part) {
 				c.ranked = append(c.ranked, finding{origin: o, use: compared, at: at})
 			}
 		}
+	}
+	if countsRows(n) {
+		c.findings, c.merged = append(c.findings, c.merged[mergedElsewhere:]...), c.merged[:mergedElsewhere]
 	}
 
 	switch n := n.(type) {
 	case *logical.Scan, *logical.Values, *logical.Project, *logical.Generate, *logical.Union, *logical.Aggregate:
 		return c.deriveColumns(n, in)
+	case *logical.Distinct:
+		c.merged = append(c.merged, mergedBy(n, alike)...)
 	case *logical.Window:
+		c.findings = append(c.findings, mergedBy(n, alike)...)
 		out := in
 		for _, call := range n.Calls {
 			name := ""
@@ -181,7 +205,7 @@ func (c *checker) visit(n logical.Node) [][]origin {
 				name = call.Spec.Aggregate.Name
 			}
 			args := logical.SelectColumns(n.Input, call.Args).Exprs
-			out = append(out, c.visitCall(place{node: n, in: in, column: 1 + len(out)}, name, args))
+			out = append(out, c.visitCall(place{node: n, in: alike, column: 1 + len(out)}, name, args))
 		}
 		return out
 	}
@@ -189,6 +213,9 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	for _, condition := range logical.Expressions(n) {
 		c.at = &place{node: n, in: in, expr: condition, use: compared}
 		c.use(condition, compared, in)
+		if join, isJoin := n.(*logical.Join); !isJoin || join.Kind == logical.InnerJoin {
+			in = c.passing(condition, in)
+		}
 	}
 	if width := logical.Width(n); width < len(in) { // a semi join, whose place still reads the other columns
 		return in[:width:width]
@@ -196,11 +223,57 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	return in
 }
 
+// partitionOf returns the columns in which the rows agree that a window or a DISTINCT takes together.
+func partitionOf(n logical.Node) []expr.Expr {
+	switch n := n.(type) {
+	case *logical.Window:
+		return logical.SelectColumns(n.Input, n.Partition).Exprs
+	case *logical.Distinct:
+		return logical.ColumnRefs(n.Input)
+	}
+	return nil
+}
+
+// rankedWithin is doubt.RankedWithin, for which the texts that a window's order begins with only form groups, as in
+// ORDER BY test, unit, value.
+func rankedWithin(n logical.Node, in [][]origin) (groups, columns []int) {
+	window, isWindow := n.(*logical.Window)
+	return doubt.RankedWithin(n, func(column int) bool {
+		return isWindow && len(in[column]) == 0 && logical.ColumnRef(window.Input, column).Typ.IsText()
+	})
+}
+
+// mergedBy returns the values for which a window or a DISTINCT would take <5 and 5 together.
+func mergedBy(n logical.Node, in [][]origin) (found []finding) {
+	for _, key := range partitionOf(n) {
+		at := &place{node: n, in: in, expr: key, use: grouped}
+		for _, o := range in[key.(*expr.Column).Index] {
+			if o.base && !o.decided && o.role == schema.ComparatorRole {
+				found = append(found, newFinding(o, grouped, nameOf(o, key, in), at))
+			}
+		}
+	}
+	return found
+}
+
+// countsRows reports whether a node computes a figure that depends on how many rows are alike.
+func countsRows(n logical.Node) bool {
+	switch n := n.(type) {
+	case *logical.Aggregate:
+		return slices.ContainsFunc(n.Calls, func(c logical.Call) bool {
+			return !c.Spec.Distinct && c.Spec.Name != "min" && c.Spec.Name != "max"
+		})
+	case *logical.Window:
+		return true
+	}
+	return false
+}
+
 // ordersBySign reports whether a window has a comparator among its keys. Its author has then said where limits rank. A
 // top N is not asked, since the binder may have added that key to break ties.
 func ordersBySign(n logical.Node, in [][]origin, p part) bool {
 	window, ok := n.(*logical.Window)
-	isSign := func(o origin) bool { return o.part == p && !o.base && o.role == schema.ComparatorRole }
+	isSign := func(o origin) bool { return o.part == p && o.isSign() }
 	return ok && slices.ContainsFunc(window.Order, func(k logical.SortKey) bool {
 		return slices.ContainsFunc(in[k.Column], isSign)
 	})
@@ -249,20 +322,27 @@ func scanOrigins(n *logical.Scan, out [][]origin) {
 }
 
 func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {
+	var common []expr.Expr
+	for _, i := range c.havings.CommonKeys(n, c.budget) {
+		common = append(common, n.Keys[i])
+	}
+	alike := c.groupedBy(common, in)
 	for i, key := range n.Keys {
 		c.at = &place{node: n, in: in, expr: key, use: grouped}
-		c.use(key, grouped, in)
-		out[i] = c.origins(key, in)
+		c.use(key, grouped, alike)
+		known := len(c.findings)
+		out[i] = c.origins(key, in) // a later figure may mix the groups again
+		c.findings = c.findings[:known]
 	}
 	signed := signsOfPercentiles(n, in)
 	isSigned := func(f finding) bool { return slices.ContainsFunc(signed, f.samePart) }
 	for i, call := range n.Calls {
 		known := len(c.findings)
 		column := n.FirstCallColumn() + i
-		at := place{node: n, in: in, call: &n.Calls[i], column: 1 + column}
+		at := place{node: n, in: alike, call: &n.Calls[i], column: 1 + column}
 		out[column] = c.visitCall(at, call.Spec.Name, call.Args)
 		if name := call.Spec.Name; isPercentile(name) || name == "min" || name == "max" { // the percentiles 0 and 1
-			c.findings = append(c.findings[:known], slices.DeleteFunc(c.findings[known:], isSigned)...)
+			c.dropFindings(known, isSigned)
 		}
 	}
 }
@@ -279,7 +359,7 @@ func signsOfPercentiles(n *logical.Aggregate, in [][]origin) (signs []origin) {
 			}
 		}
 	}
-	return slices.DeleteFunc(signs, func(o origin) bool { return o.base || o.role != schema.ComparatorRole })
+	return slices.DeleteFunc(signs, func(o origin) bool { return !o.isSign() })
 }
 
 // visitCall handles an aggregate, or with an empty name another window function.
@@ -287,6 +367,8 @@ func (c *checker) visitCall(at place, name string, args []expr.Expr) (result []o
 	use := aggregated
 	if name == "count" && (at.call == nil || !at.call.Spec.Distinct) {
 		use = counted
+	} else if name == "count" { // COUNT(DISTINCT value, value__comparator)
+		at.in = c.groupedBy(args, at.in)
 	}
 	picksRow := name == "" || name == "any_value" || name == "arg_min" || name == "arg_max"
 	for i, e := range args {
@@ -294,6 +376,9 @@ func (c *checker) visitCall(at place, name string, args []expr.Expr) (result []o
 		if picksRow && i == 0 {
 			c.at.use = Deferred
 			result = slices.Clone(c.origins(e, at.in))
+			for k := range result {
+				result[k].picked = true
+			}
 		} else {
 			c.use(e, use, at.in)
 		}
@@ -328,6 +413,8 @@ func (c *checker) origins(e expr.Expr, in [][]origin) (out []origin) {
 		out = slices.DeleteFunc(asComputed(c.origins(e.Args()[0], in)), func(o origin) bool {
 			return o.role == schema.ComparatorRole
 		})
+	case isAnd(e):
+		c.useConjuncts(e, in)
 	case isCondition:
 		use := compared
 		if isCall(e, "is null", "is not null") {
@@ -337,19 +424,44 @@ func (c *checker) origins(e expr.Expr, in [][]origin) (out []origin) {
 			c.use(operand, use, in)
 		}
 	default:
-		for _, operand := range e.Args() {
-			out = merge(out, c.origins(operand, in))
-		}
-		if _, chooses := e.(*expr.Case); len(out) > 0 && !chooses && monotoneOperand(e) == nil {
-			out = asComputed(out)
-		} else if len(out) > 0 && subtractsConstant(e) {
-			out = slices.Clone(out)
-			for i := range out {
-				out[i].lowered = true
-			}
+		out = c.originsOfFormula(e, in)
+	}
+	return out
+}
+
+// originsOfFormula is origins for a CASE, or for a function that is no condition.
+func (c *checker) originsOfFormula(e expr.Expr, in [][]origin) (out []origin) {
+	_, chooses := e.(*expr.Case)
+	testedElsewhere := len(c.tested)
+	if guard, plain := logical.SplitGuard(e); chooses && guard != nil { // a filter, as in FILTER (WHERE ...)
+		c.origins(guard, in)
+		c.tested = c.tested[:testedElsewhere]
+		return c.origins(plain, c.passing(guard, in))
+	}
+
+	for _, operand := range e.Args() {
+		out = merge(out, c.origins(operand, in))
+	}
+	if len(out) == 0 {
+		return nil
+	}
+	// As in IF(value__comparator = '<', value / 2, value), and in CONCAT(value__comparator, value).
+	out = decidedBy(out, decidedBy(c.tested[testedElsewhere:], out))
+	if !chooses && monotoneOperand(e) == nil {
+		out = asComputed(out)
+	}
+	if subtracts(e) {
+		out = slices.Clone(out)
+		for i := range out {
+			out[i].lowered = true
 		}
 	}
 	return out
+}
+
+func isAnd(e expr.Expr) bool {
+	logic, ok := e.(*expr.Logic)
+	return ok && logic.Op == expr.And
 }
 
 // useComparisonsIn records those that the query has written within a whole value, as in AS_REPORTED(IF(v > 3, v, 0)).
@@ -369,20 +481,28 @@ func (c *checker) use(e expr.Expr, use Use, in [][]origin) {
 	for _, o := range c.origins(e, in) {
 		c.budget.Charge(1)
 		switch {
+		case o.isSign():
+			c.tested = append(c.tested, o)
+			c.handled[o.part] = c.handled[o.part] || c.at != nil && c.at.column > 0
 		case !o.base:
 			c.handled[o.part] = true
+		case o.decided:
 		case use != counted || o.role == schema.TextRole:
 			c.record(o, use, nameOf(o, e, in))
 		}
 	}
 }
 
-// record falls back on the table's name for the column if the advice would not work under the given one.
 func (c *checker) record(o origin, use Use, name string) {
+	c.findings = append(c.findings, newFinding(o, use, name, c.at))
+}
+
+// newFinding falls back on the table's name for the column if the advice would not work under the given one.
+func newFinding(o origin, use Use, name string, at *place) finding {
 	if o.computed || !isPlainName(name) {
 		name, _ = schema.SplitCompanionName(o.scan.Table.Columns[o.column].Name)
 	}
-	c.findings = append(c.findings, finding{origin: o, use: use, name: name, at: c.at})
+	return finding{origin: o, use: use, name: name, at: at}
 }
 
 // outputName returns the name under which the outermost select list reads its i-th column, or "".

@@ -1,6 +1,7 @@
 package reported
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/doubt"
@@ -10,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Overlooked returns the columns of a resolved plan that may have a sign or word which it neither tests nor returns.
+// Overlooked returns the columns of a resolved plan that may have a sign or word which it neither decides on nor returns.
 func Overlooked(n logical.Node, role schema.Role, tables Tables) (out []int) {
 	c := checker{handled: map[part]bool{}, budget: tables.Budget()}
 	columns := c.visit(n)
@@ -21,7 +22,7 @@ func Overlooked(n logical.Node, role schema.Role, tables Tables) (out []int) {
 	}
 
 	overlooked := func(o origin) bool {
-		return o.role == role && !c.handled[o.part] && tables.MayHold(o.scan, o.column)
+		return o.role == role && !o.decided && !c.handled[o.part] && tables.MayHold(o.scan, o.column)
 	}
 	for i, origins := range columns {
 		if slices.ContainsFunc(origins, overlooked) {
@@ -43,6 +44,33 @@ func Find(n logical.Node, column int, role schema.Role, tables Tables) logical.N
 		rows = doubt.Where(rows, "<>", at, literal.Text(measured))
 	}
 	return doubt.Any(rows)
+}
+
+// loweredLimits doubts the columns that would be stored with a limit such as <5 - 3. Readers of the table could not
+// tell it from a reported <2, and would take it to be at least 0.
+func loweredLimits(n logical.Node, columns [][]origin, tables Tables) (doubts []doubt.Doubt) {
+	fields := n.Fields()
+	for i, origins := range columns {
+		at := slices.IndexFunc(origins, func(o origin) bool {
+			return o.base && o.lowered && o.role == schema.ComparatorRole && tables.MayHold(o.scan, o.column)
+		})
+		if at < 0 || !fields[i].Type.IsNumeric() {
+			continue
+		}
+
+		j := judge{newFinding(origins[at], Stored, "", nil), n, tables}
+		message := fmt.Sprintf("any limits (<x) in column %q may be negative after a subtraction, which the stored "+
+			"value would not show; subtract when you read it, or compute with LIMITS_AS(%s, 'half')",
+			j.name, QuoteName(j.name))
+		test := doubt.Deferred(func() doubt.Test {
+			r, value := newRelevance(j.finding, n, columns, tables), logical.ColumnRef(n, i)
+			isBelow := r.isAmong(r.companion(value), false, "<", "<=")
+			cond := logical.And(isBelow, r.call(">", value, literal.Int(0)))
+			return j.finds(r, doubt.Any(&logical.Filter{Input: r.in.nodes[0], Cond: cond}))
+		})
+		doubts = append(doubts, doubt.Doubt{Code: doubt.Limits, Message: message, Test: test, Figure: j.figure()})
+	}
+	return doubts
 }
 
 // mergedMark stands for a sign or word that was left behind when duplicates were removed. It has a digit because

@@ -80,6 +80,32 @@ func probeOf(r *relevance, n *logical.Aggregate, keys ...expr.Expr) *groupProbe 
 	return p
 }
 
+// probeOfPartitions returns one with those of a window or a DISTINCT, and the columns that no value can change.
+// Further columns may split them.
+func probeOfPartitions(r *relevance, n logical.Node, further ...int) (p *groupProbe, known map[int]expr.Expr) {
+	p, known = &groupProbe{relevance: r}, map[int]expr.Expr{}
+	keys := partitionOf(n)
+	for i, e := range slices.Concat(keys, logical.SelectColumns(n.Inputs()[0], further).Exprs) {
+		key := e.(*expr.Column)
+		p.groups.Keys, p.groups.Names = append(p.groups.Keys, key), append(p.groups.Names, key.Name)
+		if i < len(keys) && !r.reads(key, isBase) {
+			known[key.Index] = &expr.Column{Index: i, Name: key.Name, Typ: key.Typ}
+		}
+	}
+	return p, known
+}
+
+// mergesSigns looks for results that a window or a DISTINCT takes for one, although they were reported differently.
+func (j judge) mergesSigns(at *place) doubt.Test {
+	r := newRelevance(j.finding, at.node.Inputs()[0], at.in, j.tables)
+	hasLimit := j.reaches(r, at.node, r.isSet(r.companion(at.expr)))
+	if hasLimit.Always() {
+		return hasLimit
+	}
+	p, known := probeOfPartitions(r, at.node)
+	return doubt.AllOf(hasLimit, j.groupsReach(p, at.node, p.mixesSigns(at.expr), known))
+}
+
 // inGroups looks for a group of an aggregation that passes a test and counts for the answer.
 func (j judge) inGroups(p *groupProbe, n *logical.Aggregate, test expr.Expr) doubt.Test {
 	known := map[int]expr.Expr{}

@@ -129,6 +129,10 @@ func (j judge) atNode(places []*place) (tests []doubt.Test) {
 	var terms []expr.Expr
 	var byUse [pickOrder + 1][]*place
 	for _, at := range places {
+		if at.use == grouped && partitionOf(n) != nil {
+			tests = append(tests, j.mergesSigns(at))
+			continue
+		}
 		use := at.use
 		if isFilter || isJoin && join.Kind != logical.NotInJoin {
 			use = filtered

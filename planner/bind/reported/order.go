@@ -1,6 +1,7 @@
 package reported
 
 import (
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/doubt"
@@ -34,12 +35,7 @@ func (j judge) displaces(at *place) doubt.Test {
 // crossesCut looks for a limit that may belong on the other side of the last row of a top N. Among the highest values,
 // that is a result of <90 within them, or one of >60 outside.
 func (j judge) crossesCut(r *relevance, top logical.Sort, value expr.Expr) doubt.Test {
-	key := slices.IndexFunc(top.Keys, func(k logical.SortKey) bool { return k.Column == value.(*expr.Column).Index })
-	toward := "<"
-	if top.Keys[key].Desc {
-		toward = ">"
-	}
-
+	toward := towardFirst(top.Keys, value)
 	p, sign := &groupProbe{relevance: r}, r.companion(value)
 	mayMove := func(direction string) expr.Expr {
 		return anyOf([]expr.Expr{p.isLimit(direction, sign), p.isUnbounded(sign)})
@@ -70,16 +66,74 @@ func (j judge) reorders(r *relevance, n *logical.Window, value expr.Expr) doubt.
 		return doubt.Test{}
 	}
 
-	p, known := &groupProbe{relevance: r}, map[int]expr.Expr{}
-	for i, column := range n.Partition {
-		key := logical.ColumnRef(n.Input, column)
-		p.groups.Keys, p.groups.Names = append(p.groups.Keys, key), append(p.groups.Names, key.Name)
-		if !r.reads(key, isBase) {
-			known[column] = &expr.Column{Index: i, Name: key.Name, Typ: key.Typ}
+	groups, _ := rankedWithin(n, r.origins)
+	p, known := probeOfPartitions(r, n, groups...)
+	isOpen := map[string]expr.Expr{"<": p.overlaps("<", value), ">": p.overlaps(">", value)}
+	if last := j.lastKeptRank(j.root, n); last < allRanks {
+		// Of the highest results, only a <5 that is among them may be in the wrong place.
+		away := opposite(towardFirst(n.Order, value))
+		isKept := logical.And(p.isLimit(away, r.companion(value)), p.ranksWithin(n, last))
+		isOpen[away] = logical.And(isOpen[away], p.exceeds(0, value, isKept))
+	}
+	return j.groupsReach(p, n, p.ofSeveral(value, isOpen["<"], isOpen[">"]), known)
+}
+
+// towardFirst returns the direction of the limits that may belong earlier in an order by a value.
+func towardFirst(keys []logical.SortKey, value expr.Expr) string {
+	key := slices.IndexFunc(keys, func(k logical.SortKey) bool { return k.Column == value.(*expr.Column).Index })
+	if keys[key].Desc {
+		return ">"
+	}
+	return "<"
+}
+
+const allRanks = math.MaxInt32
+
+// lastKeptRank returns the k of a window that only numbers its rows for a filter such as rank <= k. It is allRanks for
+// any other window, and 0 if n does not read it.
+func (j judge) lastKeptRank(n logical.Node, window *logical.Window) (last int64) {
+	j.tables.Budget().Charge(1)
+	if n == window {
+		return allRanks
+	}
+	if filter, ok := n.(*logical.Filter); ok {
+		for _, e := range expr.Conjuncts(filter.Cond) {
+			if !isCall(e, "=", "<=", "<") || !isRankOf(window, filter.Input, e.Args()[0]) {
+				continue
+			}
+			if k, ok := constantNumber(e.Args()[1]); ok {
+				return int64(min(max(k, 1), allRanks))
+			}
 		}
 	}
-	isOpen := p.ofSeveral(value, p.overlaps("<", value), p.overlaps(">", value))
-	return j.groupsReach(p, n, isOpen, known)
+	for _, in := range n.Inputs() {
+		last = max(last, j.lastKeptRank(in, window))
+	}
+	return last
+}
+
+// isRankOf reports whether an expression over n is the only result of a window, and a rank.
+func isRankOf(window *logical.Window, n logical.Node, e expr.Expr) bool {
+	column, ok := e.(*expr.Column)
+	if p, selects := n.(*logical.Project); ok && selects {
+		return isRankOf(window, p.Input, p.Exprs[column.Index])
+	}
+	isOnlyResult := ok && n == window && len(window.Calls) == 1 && column.Index == logical.Width(window.Input)
+	return isOnlyResult && slices.Contains([]string{"row_number", "rank", "dense_rank"}, window.Calls[0].Spec.Name)
+}
+
+// ranksWithin lets the probe read the ranks of a window, and tests for the first ones. Tied rows share their rank, so
+// that it does not matter which of them ROW_NUMBER takes. The input must have gained all its signs.
+func (p *groupProbe) ranksWithin(n *logical.Window, last int64) expr.Expr {
+	call := n.Calls[0]
+	if call.Spec.Name == "row_number" {
+		call.Spec.Name = "rank"
+	}
+	ranks := &logical.Window{
+		Input: p.in.nodes[0], Partition: n.Partition, Order: n.Order, Calls: []logical.WindowCall{call},
+	}
+	p.in.nodes[0] = ranks
+	return p.call("<=", logical.ColumnRef(ranks, logical.Width(ranks.Input)), literal.Int(last))
 }
 
 // hidesWinner tests whether the limits of a group leave open which row ARG_MIN or ARG_MAX picks.

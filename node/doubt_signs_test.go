@@ -45,6 +45,10 @@ func TestOnlyADecisionAboutLimitsEndsTheirDoubt(t *testing.T) {
 		"SELECT id FROM r WHERE " + notBelow + " ORDER BY value DESC LIMIT 1":                    true,
 		"SELECT AVG(a.value) FROM r a LEFT JOIN r b ON a.value__comparator IS NULL AND b.id = 1": true,
 
+		"SELECT *, id / value FROM r":                                       true,
+		"SELECT *, IF(id = 3, id / value, NULL), value * 2 FROM r":          false,
+		"SELECT value * id AS v, value__comparator AS v__comparator FROM r": false,
+
 		"WITH c AS (SELECT * FROM r) SELECT AVG(b.value) FROM c a, c b WHERE a.value__comparator IS NULL": true,
 		"SELECT AVG(earlier) FROM (SELECT *, LAG(value) OVER (ORDER BY id) AS earlier FROM r) x " +
 			"WHERE value__comparator IS NULL": true,

@@ -108,7 +108,8 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	}
 
 	findings := slices.DeleteFunc(c.findings, func(f finding) bool {
-		return f.use == Deferred || f.use == output && delivered[f.part]
+		isShownWrongly := output == Returned && f.isFigure() // the sign of <5 is not that of 1 / <5
+		return f.use == Deferred || f.use == output && delivered[f.part] && !isShownWrongly
 	})
 	// An order can choose the wrong rows even if the answer does not show the value.
 	unshown := slices.DeleteFunc(slices.Clone(c.ranked), func(f finding) bool {

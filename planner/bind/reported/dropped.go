@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Overlooked returns the columns of a resolved plan that may have a sign or word which it neither decides on nor returns.
+// Overlooked returns the columns of a resolved plan that may have a sign or word which it does not use or return.
 func Overlooked(n logical.Node, role schema.Role, tables Tables) (out []int) {
 	c := checker{handled: map[part]bool{}, budget: tables.Budget()}
 	columns := c.visit(n)

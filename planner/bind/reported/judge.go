@@ -107,8 +107,12 @@ func (j judge) inOutput(at *place) doubt.Test {
 	}
 
 	var terms []expr.Expr
+	isComputed := func(o origin) bool { return o.computed && r.isDoubted(o) }
+	onlyComputed := at.use == Returned && j.isFigure() // the other columns are cells
 	for _, column := range logical.ColumnRefs(j.root) {
-		terms = append(terms, r.of(column, use))
+		if !onlyComputed || r.reads(column, isComputed) {
+			terms = append(terms, r.of(column, use))
+		}
 	}
 	return j.finds(r, &logical.Filter{Input: r.in.nodes[0], Cond: anyOf(terms)})
 }

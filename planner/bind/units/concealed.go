@@ -144,9 +144,8 @@ func (c *checker) unitsOfTests(root logical.Node, r *results) []logical.Node {
 	labels.AddColumn(units[0], "unit")
 	reached := doubt.Together(ways, 1, func(tests logical.Node) logical.Node {
 		on := call("=", logical.ColumnRef(labels, 0), logical.ShiftColumns(logical.ColumnRef(tests, 0), 2))
-		return &logical.Join{
-			Kind: logical.SemiJoin, Left: &logical.Distinct{Input: labels}, Right: &logical.Distinct{Input: tests}, On: on,
-		}
+		pairs, chosen := &logical.Distinct{Input: labels}, &logical.Distinct{Input: tests}
+		return &logical.Join{Kind: logical.SemiJoin, Left: pairs, Right: chosen, On: on}
 	})
 	return []logical.Node{reached.Probe}
 }

@@ -2,8 +2,10 @@ package jsonscan
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"encoding/json/jsontext"
+	"math/bits"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -30,6 +32,7 @@ type lineParser struct {
 	end    int
 	values []value
 	key    []byte
+	walks  int                 // serial number of the latest walk of a pathNode tree
 	fault  csvscan.FaultDetail // the first of the line; its Class is empty if there is none
 }
 
@@ -58,21 +61,12 @@ func (l *lineParser) refuse(k *key, class, format string, args ...any) {
 	}
 }
 
-func (l *lineParser) skipSpace() {
-	for l.at < l.end {
-		switch l.c.Data[l.at] {
-		case ' ', '\t', '\r', '\n':
-			l.at++
-		default:
-			return
-		}
-	}
-}
-
 // peek skips whitespace and returns the next byte, or 0 at the end.
 func (l *lineParser) peek() byte {
-	if l.skipSpace(); l.at < l.end {
-		return l.c.Data[l.at]
+	for ; l.at < l.end; l.at++ {
+		if c := l.c.Data[l.at]; c > ' ' || c != ' ' && c != '\t' && c != '\r' && c != '\n' {
+			return c
+		}
 	}
 	return 0
 }
@@ -84,15 +78,12 @@ func (l *lineParser) object() bool {
 	}
 
 	l.at++
-	for l.peek() != '}' || len(l.values) > 0 {
-		place, ok := l.name()
-		from := l.at
-		if !ok || !l.member(place) {
+	for previous := -1; l.peek() != '}' || len(l.values) > 0; {
+		place, ok := l.nameAfter(previous)
+		if !ok || !l.memberAndPaths(place) {
 			return false
 		}
-		if paths := l.s.keys[place].paths; paths != nil {
-			l.followPaths(paths, from)
-		}
+		previous = place
 
 		if c := l.peek(); c == '}' {
 			break
@@ -109,8 +100,9 @@ func (l *lineParser) object() bool {
 	return l.fault.Class == ""
 }
 
-// member reads the value of a key. It returns false after a syntax error.
-func (l *lineParser) member(place int) bool {
+// member reads the value of a key. end is where the value ends if it has been validated, and otherwise 0. It returns
+// false after a syntax error.
+func (l *lineParser) member(place, end int) bool {
 	k := &l.s.keys[place]
 	if k.row == l.s.row {
 		l.refuse(k, classDuplicate, "the key %q occurs twice in the line", abbreviate(k.name))
@@ -118,7 +110,7 @@ func (l *lineParser) member(place int) bool {
 	k.row = l.s.row
 
 	nested := opensNested(l.peek())
-	f, ok := l.value(k)
+	f, ok := l.value(k, end)
 	l.values = append(l.values, value{place, f, nested})
 	return ok
 }
@@ -137,6 +129,26 @@ func (l *lineParser) document(from int) csvscan.Field {
 		}
 	}
 	return csvscan.NewField(from, l.at, false)
+}
+
+// nameAfter is name for the key that follows another, or for the first if previous is -1. Lines tend to have their keys
+// in one order, so comparing with the last successor usually saves the parsing and the lookup.
+func (l *lineParser) nameAfter(previous int) (place int, ok bool) {
+	l.peek()
+	from := l.at
+	if guess := *l.s.successor(previous); guess < len(l.s.keys) {
+		if text := l.s.keys[guess].text; len(text) > 0 && bytes.HasPrefix(l.c.Data[from:l.end], text) {
+			l.at += len(text)
+			return guess, true
+		}
+	}
+
+	if place, ok = l.name(); ok && l.at-from <= maxKeyBytes {
+		k := &l.s.keys[place]
+		k.text = append(k.text[:0], l.c.Data[from:l.at]...)
+		*l.s.successor(previous) = place
+	}
+	return place, ok
 }
 
 // name reads a key and its colon.
@@ -166,13 +178,15 @@ func (l *lineParser) text() (_ []byte, ok bool) {
 }
 
 // value parses a member's value. ok is false after a syntax error.
-func (l *lineParser) value(k *key) (f csvscan.Field, ok bool) {
+func (l *lineParser) value(k *key, end int) (f csvscan.Field, ok bool) {
 	c := l.peek()
 	from := l.at
 	if c == '"' && k.nesting != Ignore && k.nesting != AsJSON {
 		return l.textValue(k)
 	}
-	if !l.skip(0) {
+	if end > 0 {
+		l.at = end
+	} else if !l.skip(0, nil) {
 		return f, l.syntaxError("invalid value")
 	}
 
@@ -226,6 +240,7 @@ func (l *lineParser) skipString() (from, to int, escaped, ok bool) {
 	l.at++
 	from = l.at
 	for ; l.at < l.end; l.at++ {
+		l.at = skipPlain(l.c.Data[:l.end], l.at)
 		switch c := l.c.Data[l.at]; {
 		case c == '"':
 			l.at++
@@ -240,6 +255,22 @@ func (l *lineParser) skipString() (from, to int, escaped, ok bool) {
 		}
 	}
 	return 0, 0, false, false
+}
+
+// skipPlain advances towards the next quote, backslash or control character, 8 bytes at a time. It may stop short of
+// it, and never passes the last byte.
+func skipPlain(data []byte, at int) int {
+	const ones, highBits = 0x0101010101010101, 0x8080808080808080
+	for ; at+8 < len(data); at += 8 {
+		// Subtracting n from an ASCII byte sets its high bit if the byte is less than n, and XOR makes a match 0.
+		// A borrow can spoil only the bytes after the first hit.
+		w := binary.LittleEndian.Uint64(data[at:])
+		hits := (((w ^ '"'*ones) - ones) | ((w ^ '\\'*ones) - ones) | (w - ' '*ones)) &^ w & highBits
+		if hits != 0 {
+			return at + bits.TrailingZeros64(hits)/8
+		}
+	}
+	return at
 }
 
 // escape validates the escape whose letter is at l.at, and stops on its last byte.
@@ -275,8 +306,8 @@ func unescape(dst, quoted []byte) (out []byte, class string) {
 	return out, class
 }
 
-// skip skips any value and reports whether it is valid JSON.
-func (l *lineParser) skip(depth int) bool {
+// skip skips any value and reports whether it is valid JSON. On the way it locates the steps of some paths within it.
+func (l *lineParser) skip(depth int, steps []*pathNode) bool {
 	if depth > maxDepth {
 		return false
 	}
@@ -286,7 +317,7 @@ func (l *lineParser) skip(depth int) bool {
 		_, _, _, ok := l.skipString()
 		return ok
 	case c == '{' || c == '[':
-		return l.skipNested(c, depth)
+		return l.skipNested(c, depth, steps)
 	case c == 't':
 		return l.word("true")
 	case c == 'f':
@@ -299,25 +330,30 @@ func (l *lineParser) skip(depth int) bool {
 	return false
 }
 
-func (l *lineParser) skipNested(open byte, depth int) bool {
+func (l *lineParser) skipNested(open byte, depth int, steps []*pathNode) bool {
 	shut := open + 2 // ] and } in ASCII
 	l.at++
-	for first := true; ; first = false {
+	for index := 0; ; index++ {
 		c := l.peek()
-		if c == shut && first {
+		if c == shut && index == 0 {
 			break
 		}
+
 		if open == '{' {
 			if c != '"' {
 				return false
 			}
-			if _, _, _, ok := l.skipString(); !ok || l.peek() != ':' {
+			name, ok := l.text()
+			if !ok || l.peek() != ':' {
 				return false
 			}
 			l.at++
+			l.matchMember(steps, name)
+		} else {
+			l.matchElement(steps, index)
 		}
 
-		if !l.skip(depth + 1) {
+		if !l.skipMatched(depth+1, steps) {
 			return false
 		}
 		if c = l.peek(); c == shut {

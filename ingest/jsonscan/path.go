@@ -3,6 +3,7 @@ package jsonscan
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -51,7 +52,7 @@ func (p Path) Explicit() bool { return strings.HasPrefix(p.Name, PathPrefix) }
 // pathState is a Path in a Scanner.
 type pathState struct {
 	Path
-	name         []byte
+	place        int // of its field among the keys; -1 if that has to be looked up
 	tried, found bool
 }
 
@@ -65,35 +66,121 @@ func (s *Scanner) UnmatchedPaths() (names []string) {
 	return names
 }
 
-// followPaths adds a field for each path into the value at from, which is valid JSON.
-func (l *lineParser) followPaths(paths []*pathState, from int) {
+// pathNode is a step in the tree of the paths that start at one key. Paths share their common prefixes.
+type pathNode struct {
+	step
+	children []*pathNode
+	walk     int // the latest walk that found the step
+	from, to int // of its value in that walk
+}
+
+// add returns the node at the end of some steps, adding the nodes that are missing.
+func (n *pathNode) add(steps []step) *pathNode {
+	for _, s := range steps {
+		i := slices.IndexFunc(n.children, func(child *pathNode) bool { return child.step == s })
+		if i < 0 {
+			i = len(n.children)
+			n.children = append(n.children, &pathNode{step: s})
+		}
+		n = n.children[i]
+	}
+	return n
+}
+
+// keyPath is a path that starts at a key.
+type keyPath struct {
+	*pathState
+	last *pathNode
+}
+
+// memberAndPaths is member, and also adds a field for each path into the value. The one walk that validates the value
+// locates all of them.
+func (l *lineParser) memberAndPaths(place int) bool {
+	root, paths := l.s.keys[place].root, l.s.keys[place].paths
+	if root == nil {
+		return l.member(place, 0)
+	}
+
+	l.walks++
+	nested := opensNested(l.peek())
+	root.walk, root.from, root.to = l.walks, l.at, 0
+	if nested {
+		if !l.skip(0, root.children) {
+			return l.syntaxError("invalid value")
+		}
+		l.at, root.to = root.from, l.at
+	}
+	if !l.member(place, root.to) {
+		return false
+	}
+
 	end := l.at
 	for _, p := range paths {
-		l.at = from
-		if !opensNested(l.peek()) && !p.Explicit() {
+		if !nested && !p.Explicit() {
 			continue
 		}
-
-		place := l.s.keyIndex(p.name)
+		if p.place < 0 {
+			p.place = l.s.keyIndex([]byte(p.Name))
+		}
 		p.tried = true
-		if l.follow(p.steps) {
+		if p.last.walk == l.walks {
 			p.found = true
-			l.member(place)
+			l.at = p.last.from
+			l.member(p.place, p.last.to)
 		}
 	}
 	l.at = end
-}
-
-func (l *lineParser) follow(steps []step) bool {
-	for _, s := range steps {
-		if s.element && !l.findElement(s) || !s.element && !l.findMember(s.key) {
-			return false
-		}
-	}
 	return true
 }
 
-// findMember moves from an object to the value of a key.
+// matchMember marks the steps that select the member whose value comes next. Of several such members the first counts.
+func (l *lineParser) matchMember(steps []*pathNode, name []byte) {
+	for _, n := range steps {
+		if !n.element && n.walk != l.walks && bytes.EqualFold(name, []byte(n.key)) {
+			n.walk, n.from = l.walks, l.at
+		}
+	}
+}
+
+// matchElement is matchMember for the element of an array that comes next.
+func (l *lineParser) matchElement(steps []*pathNode, index int) {
+	for _, n := range steps {
+		if !n.element || n.walk == l.walks {
+			continue
+		}
+
+		from, found := l.at, index == n.index
+		if n.key != "" {
+			if found = l.findMember(n.key) && l.peek() == '"'; found {
+				value, _ := l.text()
+				found = string(value) == n.value
+			}
+			l.at = from
+		}
+		if found {
+			n.walk, n.from = l.walks, from
+		}
+	}
+}
+
+// skipMatched skips the next value, and descends into the steps that have just matched it. It is rare that several
+// have, as [0] and [system=x] may.
+func (l *lineParser) skipMatched(depth int, steps []*pathNode) bool {
+	from := l.at
+	for _, n := range steps {
+		if n.walk == l.walks && n.from == from {
+			l.at = from
+			if !l.skip(depth, n.children) {
+				return false
+			}
+			n.to = l.at
+		}
+	}
+	return l.at > from || l.skip(depth, nil)
+}
+
+// findMember moves from an object to the value of a key. It looks ahead of the validation, so the result means nothing
+// if the object is malformed.
 func (l *lineParser) findMember(key string) bool {
 	for separator := byte('{'); l.peek() == separator; separator = ',' {
 		l.at++
@@ -101,36 +188,12 @@ func (l *lineParser) findMember(key string) bool {
 			return false
 		}
 		name, _ := l.text()
-		l.skipSpace()
+		l.peek()
 		l.at++ // the colon
 		if bytes.EqualFold(name, []byte(key)) {
 			return true
 		}
-		l.skip(0)
-	}
-	return false
-}
-
-// findElement moves from an array to one of its elements.
-func (l *lineParser) findElement(s step) bool {
-	for i, separator := 0, byte('['); l.peek() == separator; i, separator = i+1, ',' {
-		l.at++
-		if l.peek() == ']' {
-			return false
-		}
-
-		start, found := l.at, i == s.index
-		if s.key != "" {
-			if found = l.findMember(s.key) && l.peek() == '"'; found {
-				value, _ := l.text()
-				found = string(value) == s.value
-			}
-			l.at = start
-		}
-		if found {
-			return true
-		}
-		l.skip(0)
+		l.skip(0, nil)
 	}
 	return false
 }

@@ -1,6 +1,7 @@
 package jsonscan
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -35,7 +36,8 @@ const (
 	Accept                // objects and arrays are passed on verbatim, other values as cells
 )
 
-// maxFields bounds a chunk, which has a field for every key in every line. maxKeyBytes bounds a key quoted in a fault.
+// maxFields bounds a chunk, which has a field for every key in every line. maxKeyBytes bounds a key that is quoted in a
+// fault, or kept as a guess.
 const (
 	maxFields   = 128 << 10
 	maxKeyBytes = 128
@@ -53,6 +55,7 @@ type Scanner struct {
 	keys   []key
 	paths  []pathState
 	index  map[string]int // by literal and by folded key
+	first  int            // the key that began the last line
 	row    int            // serial number of the current line
 	parser lineParser
 }
@@ -61,17 +64,22 @@ type Scanner struct {
 type key struct {
 	name    string
 	nesting Nesting
-	values  int64        // that are not null
-	nested  int64        // objects and arrays among them
-	paths   []*pathState // that start at it
-	row     int          // the last line that had it
+	values  int64 // that are not null
+	nested  int64 // objects and arrays among them
+	row     int   // the last line that had it
+
+	paths []keyPath // that start at it
+	root  *pathNode // of their tree; nil without paths
+
+	text []byte // as a line has spelled it, from the opening quote to the colon
+	next int    // the key that followed it last; only a guess, which may be out of range
 }
 
 // New returns a Scanner over UTF-8 text.
 func New(r io.Reader, cfg Config) *Scanner {
 	s := &Scanner{cfg: cfg, lines: csvscan.New(r, csvscan.Dialect{}, cfg.LineBytes), index: map[string]int{}}
 	for _, p := range cfg.Paths {
-		s.paths = append(s.paths, pathState{Path: p, name: []byte(p.Name)})
+		s.paths = append(s.paths, pathState{Path: p, place: -1})
 	}
 	for _, k := range cfg.Keys {
 		s.add(k)
@@ -235,17 +243,27 @@ func (s *Scanner) keyIndex(name []byte) int {
 	return s.add(text)
 }
 
+// successor returns where the guess for the key after another is stored. -1 stands for the start of a line.
+func (s *Scanner) successor(key int) *int {
+	if key < 0 {
+		return &s.first
+	}
+	return &s.keys[key].next
+}
+
 // fold maps all spellings of a column name to one string.
 func fold(name string) string { return "\x00" + strings.ToLower(strings.TrimSpace(name)) }
 
 func (s *Scanner) add(name string) int {
 	i := len(s.keys)
-	s.keys = append(s.keys, key{name: name, nesting: s.nesting(name)})
+	k := key{name: name, nesting: s.nesting(name)}
 	for j := range s.paths {
 		if p := &s.paths[j]; p.StartsAt(name) {
-			s.keys[i].paths = append(s.keys[i].paths, p)
+			k.root = cmp.Or(k.root, &pathNode{})
+			k.paths = append(k.paths, keyPath{p, k.root.add(p.steps)})
 		}
 	}
+	s.keys = append(s.keys, k)
 	s.index[name], s.index[fold(name)] = i, i
 	return i
 }
@@ -257,6 +275,9 @@ func (s *Scanner) truncateKeys(n int) {
 	}
 	s.keys = s.keys[:n]
 	maps.DeleteFunc(s.index, func(_ string, i int) bool { return i >= n })
+	for i := range s.paths {
+		s.paths[i].place = -1
+	}
 }
 
 func abbreviate(name string) string {

@@ -20,7 +20,7 @@ import (
 const PresetFHIR = "fhir"
 
 // fhirFields lists the fields of such a file. Each takes the first of its paths that has a value.
-var fhirFields = []struct {
+var fhirFields = [...]struct {
 	heading string
 	role    meaning.Role
 	paths   []string
@@ -41,27 +41,15 @@ var fhirFields = []struct {
 }
 
 const (
-	loincCoding     = "code.coding[system=http://loinc.org]"
-	fhirType        = "resourceType"
-	fhirReference   = "subject.reference"
-	fhirSubjectType = "subject.type"
-	fhirComparator  = "valueQuantity.comparator"
+	loincCoding   = "code.coding[system=http://loinc.org]"
+	fhirType      = "resourceType"
+	fhirReference = "subject.reference"
+	fhirUnit      = "valueQuantity.unit"
+	fhirUnitCode  = "valueQuantity.code"
 
-	fhirIdentifierSystem = "subject.identifier.system"
-	fhirIdentifierValue  = "subject.identifier.value"
-	fhirIdentifierUse    = "subject.identifier.use"
-	fhirIdentifierEnd    = "subject.identifier.period.end"
-
-	fhirUnit           = "valueQuantity.unit"
-	fhirUnitSystem     = "valueQuantity.system"
-	fhirUnitCode       = "valueQuantity.code"
-	fhirReferenceRange = "referenceRange"
-
-	// These two can change the meaning of all other members, as by negating them. R4 forbids a reader to ignore one
+	// A modifier can change the meaning of all other members, as by negating them. R4 forbids a reader to ignore one
 	// that it does not know, and Assay knows none.
-	fhirModifierExtension = "modifierExtension"
-	fhirImplicitRules     = "implicitRules"
-	fhirUnknownModifier   = "the line has a modifierExtension or implicitRules, which may change what it means"
+	fhirUnknownModifier = "the line has a modifierExtension or implicitRules, which may change what it means"
 )
 
 // isPresent reports whether a member has content. Some writers give an absent one as null or as an empty list.
@@ -123,7 +111,7 @@ func (f *File) openFHIR(r io.Reader, cfg *Config) {
 type fhirScanner struct {
 	*jsonscan.Scanner
 	file   *File
-	places map[string]int // of each path among the fields of a line
+	at     fhirPlaces
 	unread csvscan.Occurrences
 
 	unranged        csvscan.Occurrences    // the lines whose reference ranges were all left out
@@ -133,32 +121,54 @@ type fhirScanner struct {
 	subjects *FHIRSubjects
 }
 
-func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
-	names := append([]string{
-		fhirType, fhirSubjectType, fhirComparator, fhirUnitSystem, fhirReferenceRange, fhirModifierExtension,
-		fhirImplicitRules, fhirIdentifierSystem, fhirIdentifierValue, fhirIdentifierUse, fhirIdentifierEnd,
-	}, fhirUnread...)
-	for _, field := range fhirFields {
-		names = append(names, field.paths...)
-	}
-	slices.Sort(names)
+// fhirPlaces has the index of each path among the fields of a line.
+type fhirPlaces struct {
+	resourceType, modifierExtension, implicitRules         int
+	reference, subjectType                                 int
+	idSystem, idValue, idUse, idEnd                        int // of subject.identifier
+	comparator, unit, unitSystem, unitCode, referenceRange int
 
-	s := &fhirScanner{
-		file: f, places: map[string]int{}, knownRanges: map[string]*fhirRanges{},
-		subjects: newFHIRSubjects(f.today),
-	}
+	unread []int   // of fhirUnread
+	fields [][]int // of the paths of fhirFields
+}
+
+func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
 	cfg := jsonscan.Config{
 		LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Point: f.Dialect.Decimal[0],
 		Nested: func(string) jsonscan.Nesting { return jsonscan.Accept },
 	}
-	for i, name := range slices.Compact(names) {
+	place := func(name string) int {
 		path, _ := jsonscan.ParsePath(jsonscan.PathPrefix + name) // they are constants
-		cfg.Paths = append(cfg.Paths, path)
-		cfg.Keys = append(cfg.Keys, path.Name)
-		s.places[name] = i
+		if !slices.Contains(cfg.Keys, path.Name) {
+			cfg.Paths, cfg.Keys = append(cfg.Paths, path), append(cfg.Keys, path.Name)
+		}
+		return slices.Index(cfg.Keys, path.Name)
 	}
-	s.Scanner = jsonscan.New(r, cfg)
-	return s
+	places := func(names []string) (all []int) {
+		for _, name := range names {
+			all = append(all, place(name))
+		}
+		return all
+	}
+
+	at := fhirPlaces{
+		resourceType: place(fhirType), modifierExtension: place("modifierExtension"),
+		implicitRules: place("implicitRules"), reference: place(fhirReference), subjectType: place("subject.type"),
+		idSystem: place("subject.identifier.system"), idValue: place("subject.identifier.value"),
+		idUse: place("subject.identifier.use"), idEnd: place("subject.identifier.period.end"),
+		comparator: place("valueQuantity.comparator"), unit: place(fhirUnit), unitCode: place(fhirUnitCode),
+		unitSystem: place("valueQuantity.system"), referenceRange: place("referenceRange"), unread: places(fhirUnread),
+	}
+	for _, field := range fhirFields {
+		at.fields = append(at.fields, places(field.paths))
+	}
+	// The order of the paths decides which of several faults a line is rejected for.
+	slices.SortFunc(cfg.Paths, func(a, b jsonscan.Path) int { return strings.Compare(a.Name, b.Name) })
+
+	return &fhirScanner{
+		Scanner: jsonscan.New(r, cfg), file: f, at: at,
+		knownRanges: map[string]*fhirRanges{}, subjects: newFHIRSubjects(f.today),
+	}
 }
 
 // Next implements Scanner.
@@ -179,54 +189,54 @@ func (s *fhirScanner) Next(ch *csvscan.Chunk) error {
 
 // flatten replaces the fields of a record, which has one for each path, or returns why it cannot.
 func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault string) {
-	row := ch.Row(rec)
-	first := func(paths ...string) csvscan.Field {
-		for _, path := range paths {
-			if cell := row[s.places[path]]; len(ch.Bytes(cell)) > 0 {
+	row, at := ch.Row(rec), &s.at
+	first := func(places ...int) csvscan.Field {
+		for _, place := range places {
+			if cell := row[place]; len(ch.Bytes(cell)) > 0 {
 				return cell
 			}
 		}
 		return csvscan.Field{}
 	}
-	if string(ch.Bytes(first(fhirType))) != "Observation" {
+	if string(ch.Bytes(first(at.resourceType))) != "Observation" {
 		return "the line is not a FHIR Observation"
 	}
-	if isPresent(ch.Bytes(first(fhirModifierExtension))) || isPresent(ch.Bytes(first(fhirImplicitRules))) {
+	if isPresent(ch.Bytes(first(at.modifierExtension))) || isPresent(ch.Bytes(first(at.implicitRules))) {
 		return fhirUnknownModifier
 	}
 	limits, fault := s.limitsOf(ch, rec)
 	if fault != "" {
 		return fault
 	}
-	patient, fault := s.patientOf(ch, rec, first(fhirReference), string(ch.Bytes(first(fhirSubjectType))))
+	patient, fault := s.patientOf(ch, rec, first(at.reference), string(ch.Bytes(first(at.subjectType))))
 	if fault != "" {
 		return fault
 	}
-	row[s.places[fhirReference]] = patient
-	if first(fhirUnread...) != (csvscan.Field{}) {
+	row[at.reference] = patient
+	if first(at.unread...) != (csvscan.Field{}) {
 		s.unread.Add(rec.Line)
 	}
 
-	cells := make([]csvscan.Field, len(fhirFields))
-	for i, field := range fhirFields {
-		cells[i] = first(field.paths...)
-		switch field.role {
+	var cells [len(fhirFields)]csvscan.Field
+	for i := range fhirFields {
+		cells[i] = first(at.fields[i]...)
+		switch fhirFields[i].role {
 		case meaning.Low:
 			cells[i] = limits[0]
 		case meaning.High:
 			cells[i] = limits[1]
 		case meaning.Unit: // the display text may be "gram per deciliter"
-			if strings.Contains(string(ch.Bytes(first(fhirUnitSystem))), "unitsofmeasure.org") {
-				cells[i] = first(fhirUnitCode, fhirUnit)
+			if bytes.Contains(ch.Bytes(first(at.unitSystem)), []byte("unitsofmeasure.org")) {
+				cells[i] = first(at.unitCode, at.unit)
 			}
 		case meaning.Value:
 			var ok bool
-			if cells[i], ok = s.file.mergeCells(ch, cells[i], first(fhirComparator)); !ok {
+			if cells[i], ok = s.file.mergeCells(ch, cells[i], first(at.comparator)); !ok {
 				return "the comparator is none of <, <=, >= and >"
 			}
 		}
 	}
-	rec.Fields = uint32(copy(row, cells))
+	rec.Fields = uint32(copy(row, cells[:]))
 	return ""
 }
 

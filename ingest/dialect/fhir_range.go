@@ -57,7 +57,7 @@ func (q *fhirQuantity) fits(result *fhirQuantity) bool {
 	}
 	// Case matters in UCUM: g/L is a mass and G/L a count. Only the litre has two spellings.
 	same := func(a, b string) bool {
-		return a != "" && strings.ReplaceAll(a, "l", "L") == strings.ReplaceAll(b, "l", "L")
+		return a != "" && (a == b || strings.ReplaceAll(a, "l", "L") == strings.ReplaceAll(b, "l", "L"))
 	}
 	if bothAreCoded := q.Code != "" && result.Code != ""; bothAreCoded && q.System == result.System {
 		return same(q.Code, result.Code)
@@ -142,8 +142,8 @@ func (s *fhirScanner) rangesOf(list []byte) *fhirRanges {
 
 // limitsOf returns the cells for the limits of a line's result, or why the line is rejected.
 func (s *fhirScanner) limitsOf(ch *csvscan.Chunk, rec *csvscan.Record) (cells [2]csvscan.Field, fault string) {
-	member := func(path string) []byte { return ch.Bytes(ch.Row(rec)[s.places[path]]) }
-	list := member(fhirReferenceRange)
+	member := func(place int) []byte { return ch.Bytes(ch.Row(rec)[place]) }
+	list := member(s.at.referenceRange)
 	if !isPresent(list) {
 		return cells, ""
 	}
@@ -153,7 +153,7 @@ func (s *fhirScanner) limitsOf(ch *csvscan.Chunk, rec *csvscan.Record) (cells [2
 	}
 
 	limits := ranges.choose(&fhirQuantity{
-		Unit: string(member(fhirUnit)), System: string(member(fhirUnitSystem)), Code: string(member(fhirUnitCode)),
+		Unit: string(member(s.at.unit)), System: string(member(s.at.unitSystem)), Code: string(member(s.at.unitCode)),
 	})
 	if limits == [2]string{} && ranges.hasLimits {
 		s.unranged.Add(rec.Line)

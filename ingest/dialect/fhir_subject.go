@@ -95,11 +95,9 @@ func (s *fhirScanner) patientOf(
 
 // identifiedPatient returns the number for subject.identifier, which is empty if the line has none.
 func (s *fhirScanner) identifiedPatient(ch *csvscan.Chunk, rec *csvscan.Record) (patient, fault string) {
-	member := func(path string) string { return string(ch.Bytes(ch.Row(rec)[s.places[path]])) }
-	id := sentIdentifier{
-		System: member(fhirIdentifierSystem), Value: member(fhirIdentifierValue), Use: member(fhirIdentifierUse),
-	}
-	id.Period.End = member(fhirIdentifierEnd)
+	member := func(place int) string { return string(ch.Bytes(ch.Row(rec)[place])) }
+	id := sentIdentifier{System: member(s.at.idSystem), Value: member(s.at.idValue), Use: member(s.at.idUse)}
+	id.Period.End = member(s.at.idEnd)
 	if p := newFHIRPatient("", []sentIdentifier{id}, s.subjects.today); len(p.Identifiers) > 0 {
 		return s.numberOf(p)
 	}

@@ -26,7 +26,7 @@ export function dependsOnUnit(scope: Scope, name: string): boolean {
 
 /**
  * Returns the comparator of a calculation with limits: 2 * <5 is <10, 10 / <5 is >2, and <5 / <2 is unknown. It uses no
- * condition, because the server takes one on a comparator to mean that the limits need no warning.
+ * CASE, because the server takes a choice by a comparator for a decision on how limits count.
  */
 function signSQL(scope: Scope, { column, other = "", symbol = "*" }: Computed, left: string, right: string): string {
   // The result rises with an operand where its slope is positive.

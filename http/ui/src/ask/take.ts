@@ -65,7 +65,7 @@ export function timeOrder(scope: Scope, take: PerPatient["take"]): string[] {
   return [`ABS(${haveTimeOfDay ? seconds : daysAfterIndex(scope)}) NULLS LAST`, time];
 }
 
-/** A condition on a comparator, even COALESCE or ORDER BY, would end the server's warning about a mean of limits. */
+/** Ranks <5 before 5, and >5 after it. */
 export const signRankSQL = (sign: string) => `FIELD(${sign}, '>=', '>') - FIELD(${sign}, '<=', '<')`;
 
 export interface Ranking {

@@ -36,6 +36,8 @@ type clinic struct {
 
 	replacing, held, result, backup string
 	past                            uint64
+
+	holdsBreaches string // the member of a table's checks without which an earlier release only warns
 }
 
 func newClinic(t *testing.T, release string) *clinic {
@@ -157,7 +159,7 @@ func (c *clinic) plant() {
 	c.upload(plantedFile(5, 20))
 	c.sql("DELETE FROM labs WHERE patient = '" + forgotten + "' AND _period = '2025-03'")
 
-	c.want(200, "PUT", "/v1/tables/labs/checks", `{"rows_change":0.5}`)
+	c.want(200, "PUT", "/v1/tables/labs/checks", `{"rows_change":0.5`+c.holdsBreaches+`}`)
 	rejected := c.load(202, "source=H1&period=2025-04", plantedFile(6, 90)).DeliveryID.String()
 	c.run("delivery", "decline", rejected, "--reason", "too long", "--url", c.via.url)
 	c.held = c.load(202, "source=H1&period=2025-04&ack=mirror", plantedFile(7, 90)).DeliveryID.String()
@@ -362,6 +364,7 @@ func TestErasureReachesEveryFile(t *testing.T) {
 func TestErasureOfALevel3Table(t *testing.T) {
 	notShort(t)
 	c := newClinic(t, level3Release().binary(t))
+	c.holdsBreaches = `,"on_breach":"hold"`
 	c.sql(createLabs)
 	c.plant()
 	c.upgradeAll()

@@ -48,7 +48,7 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1142)
 	}
-	if d.exec.snap.Level().Covers(catalog.LevelSeven) {
+	if d.exec.snap.ExcludesLastRelease() { // a view must not raise the format level
 		if traits.Zone = schema.ReadersZone; traits.Definer {
 			traits.Zone = cmp.Or(d.exec.req.Zone, "UTC")
 		}

@@ -35,7 +35,7 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release Study Cleared ForStewards " +
 			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected Patients OptOutList Key " +
 			"Origin Provenance Originals Hospitals ViaStudy Recorded Unknown HasTotals CarriesSources Results Personal " +
-			"VirtualNames",
+			"VirtualNames Zone",
 		new(access.User): "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil " +
 			"Email SecondFactor" + holdings,
 		new(access.Role):      "Name Builtin RequireSSO Study" + holdings,

@@ -69,18 +69,21 @@ type place struct {
 	use  Use           // of its value; Deferred if that is passed on
 	call *logical.Call // of which it is an argument, in an Aggregate
 
+	signs []string // that a formula leaves undecided; expr is then their column
+
 	column int // 1 + the output column of the node that it computes, or 0 if it chooses or groups the rows
 }
 
 type checker struct {
-	findings []finding
-	handled  map[part]bool // a word that the query reads, or a sign that it shows in some form
-	ranked   []finding     // they decide which rows a top N or a window takes
-	merged   []finding     // at a DISTINCT whose rows nothing has counted yet
-	tested   []origin      // the signs that conditions have read so far
-	havings  doubt.Havings
-	at       *place // where the checker is
-	budget   *steps.Budget
+	findings  []finding
+	handled   map[part]bool // a word that the query reads, or a sign that it shows in some form
+	ranked    []finding     // they decide which rows a top N or a window takes
+	merged    []finding     // at a DISTINCT whose rows nothing has counted yet
+	undecided []finding     // see noteUndecided
+	tested    []origin      // the signs that conditions have read so far
+	havings   doubt.Havings
+	at        *place // where the checker is
+	budget    *steps.Budget
 }
 
 // dropFindings removes some of the findings after the first known ones.
@@ -140,6 +143,9 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 			d.Figure, raised[f.part] = j.figure(), true
 			out = append(out, d)
 		}
+	}
+	if output != Deferred {
+		out = append(out, doubtUndecided(c.undecided, n, tables)...)
 	}
 	if output == Stored {
 		out = append(out, loweredLimits(n, columns, tables)...)
@@ -445,6 +451,9 @@ func (c *checker) originsOfFormula(e expr.Expr, in [][]origin) (out []origin) {
 	}
 	if len(out) == 0 {
 		return nil
+	}
+	if len(c.tested) > testedElsewhere {
+		c.noteUndecided(e, in, out)
 	}
 	// As in IF(value__comparator = '<', value / 2, value), and in CONCAT(value__comparator, value).
 	out = decidedBy(out, decidedBy(c.tested[testedElsewhere:], out))

@@ -16,7 +16,7 @@
 //	pick.go       the companions of ARG_MAX, LAG and the like; align.go keeps the parts of one result together
 //	rounding.go   the sign of a limit that is rounded
 //	check.go      Check; warning.go has its messages
-//	decide.go     the uses of a sign by which a query says how limits count
+//	decide.go     the uses of a sign by which a query says how limits count; undecided.go has those it omits
 //	judge.go      the probes of its doubts; relevance.go says when a limit can change an expression
 //	groups.go     the probes of aggregates and grouping keys; order.go has those of orders
 //	unused.go     the columns that a statement never reads

@@ -75,7 +75,8 @@ func (r *rows) resultsOfView(view *logical.Barrier, column int) *results {
 
 	out.table = values[0].of.table
 	out.Unit = slices.IndexFunc(r.columns, func(origins []origin) bool {
-		return !hasValue(origins) && !slices.ContainsFunc(values, func(o origin) bool { return !o.hasIn(unit, origins) })
+		lacksUnit := func(o origin) bool { return !o.hasIn(unit, origins) }
+		return !hasValue(origins) && !slices.ContainsFunc(values, lacksUnit)
 	})
 	out.Test = firstFound(r.findLabel(values, test), r.findLabel(values, name))
 	out.concealed = out.Unit < 0

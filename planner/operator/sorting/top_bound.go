@@ -96,7 +96,7 @@ func (t *topBound) tighten(values []schema.Value, orEqual bool) {
 		return
 	}
 
-	// The scans come first. Workers that know the bound drop their rows without taking the lock, so if this one lost its
+	// The scans come first. Workers that know the bound drop their rows without taking the lock. If this one lost its
 	// core before it had told the scans, the others would read the whole table meanwhile.
 	t.values = values
 	for _, s := range t.scans {

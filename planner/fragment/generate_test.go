@@ -11,7 +11,7 @@ import (
 )
 
 func TestGenerateRoundTrips(t *testing.T) {
-	want := &fragment.Generate{Input: &fragment.Values{}, Outer: true, Zone: "Europe/Vienna", Lenient: true, Calls: []tablefunc.Call{
+	want := &fragment.Generate{Input: &fragment.Values{}, Outer: true, Zone: "+01:00", Lenient: true, Calls: []tablefunc.Call{
 		{Kind: tablefunc.Numbers, Type: schema.DecimalType(9, 2), Exclusive: true},
 		{Kind: tablefunc.Times, Anchored: true},
 		{

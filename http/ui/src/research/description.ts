@@ -250,7 +250,8 @@ export function figuresSQL(description: Description, cohort: CohortQueries): str
   function add(column: string, companions: Record<string, unknown> = {}) {
     const [x, as] = [quoteName(column), (suffix: string) => `AS ${quoteName(column + suffix)}`];
     items.push(`COUNT(*) - COUNT(${x}) ${as("__missing")}`);
-    items.push(`AVG(CAST(${x} AS DOUBLE)) ${as("__mean")}, STDDEV_SAMP(${x}) ${as("__sd")}`);
+    const number = companions.__comparator ? `LIMITS_AS(${x}, 'limit')` : x; // readFigures makes the mean a bound
+    items.push(`AVG(CAST(${number} AS DOUBLE)) ${as("__mean")}, STDDEV_SAMP(${number}) ${as("__sd")}`);
     if (companions.__comparator) {
       items.push(`COUNT(IF(${quoteName(signOf(column))} IN ('<', '<='), 1, NULL)) ${as("__below")}`);
     }

@@ -161,6 +161,10 @@ var stackedLists = []list{
 		"LEFT JOIN (SELECT patient, value AS v# FROM labs WHERE test = 'T#') l# USING (patient)", " ", 100,
 	},
 	{
+		"using the test", "SELECT * FROM (SELECT DISTINCT patient, test FROM labs) p @",
+		"LEFT JOIN (SELECT patient, test, value AS v# FROM labs WHERE id = #) l# USING (patient, test)", " ", 100,
+	},
+	{
 		"full joins", "SELECT * FROM (SELECT DISTINCT patient FROM labs) p @",
 		"FULL JOIN (SELECT patient, value AS v# FROM labs WHERE test = 'T#') l# USING (patient)", " ", 30,
 	},

@@ -199,6 +199,15 @@ func mergeUsingColumns(
 	}
 	slices.SortFunc(pairs, order)
 
+	// An earlier join may have merged the same columns. A projection for each join would make a chain quadratic.
+	isUnmerged := func(p usingColumn) bool { return p.left >= len(pairs) || s.cols[p.left].table != "" }
+	if kind != sqlparse.RightJoin && kind != sqlparse.FullJoin && !slices.ContainsFunc(pairs, isUnmerged) {
+		for _, p := range pairs {
+			s.cols[p.right].qualified = true
+		}
+		return n
+	}
+
 	out := logical.IdentityWithRoom(n, len(pairs))
 	for i := range s.cols {
 		if !s.cols[i].denied {

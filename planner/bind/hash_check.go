@@ -84,16 +84,26 @@ func checkViewHashes(n logical.Node, masks map[expr.Expr]hashedColumn, author Po
 func (c *hashChecker) visit(n logical.Node) []hashing {
 	if c.opaque != nil {
 		if columns := c.opaque(n); columns != nil {
-			return columns
+			return slices.Clip(columns)
 		}
 	}
 
 	var in []hashing
-	for _, input := range n.Inputs() {
-		in = append(in, c.visit(input)...)
+	for i, input := range n.Inputs() {
+		if columns := c.visit(input); i == 0 { // a chain of joins thus shares one list
+			in = columns
+		} else {
+			in = append(in, columns...)
+		}
 	}
 
-	out := make([]hashing, len(n.Fields()))
+	switch n.(type) {
+	case *logical.Filter, *logical.Join:
+		c.merge(logical.Expressions(n), in)
+		return in[:logical.Width(n)]
+	}
+
+	out := make([]hashing, logical.Width(n))
 	switch n := n.(type) {
 	case *logical.Project:
 		for i, e := range n.Exprs {

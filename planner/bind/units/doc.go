@@ -10,7 +10,7 @@
 //
 //	origin.go     the roles; units.go follows them through plan nodes, and expression.go through expressions
 //	condition.go  what a condition fixes or equates
-//	lookup.go     tables that are joined by the unit, the test or the hospital
+//	lookup.go     tables that are joined by the unit, the test or the hospital; join_tree.go finds the tables
 //	aggregate.go  uses in groups and windows; compare.go has those in comparisons, orders and formulas
 //	meaning.go    where results begin
 //	concealed.go  results whose unit the reader may not see

@@ -16,7 +16,7 @@ func (l lookup) has(column int) bool {
 }
 
 // markLookups gives roles to the columns of the tables that a node joins by the unit, the test or the hospital.
-func (r *rows) markLookups(n logical.Node) {
+func (r *rows) markLookups(n logical.Node, trees joinTrees) {
 	switch n.(type) {
 	case *logical.Filter, *logical.Join:
 	default:
@@ -25,7 +25,7 @@ func (r *rows) markLookups(n logical.Node) {
 
 	first := 0
 	for _, input := range n.Inputs() {
-		for _, l := range r.lookupsIn(input, logical.Ordinals(first, logical.Width(input))) {
+		for _, l := range r.lookupsIn(trees.of(input), first) {
 			for _, condition := range logical.Expressions(n) {
 				r.markLookup(l, condition)
 			}
@@ -34,39 +34,37 @@ func (r *rows) markLookups(n logical.Node) {
 	}
 }
 
-// lookupsIn returns those among the tables of a node. at has the ordinal of each of its columns in these rows, or -1.
-func (r *rows) lookupsIn(n logical.Node, at []int) []lookup {
-	hasResults := func(column int) bool {
-		return column >= 0 && slices.ContainsFunc(r.columns[column], func(o origin) bool { return o.of != nil })
-	}
-	if !slices.ContainsFunc(at, hasResults) {
-		whole := slices.DeleteFunc(slices.Clone(at), func(column int) bool { return column < 0 })
-		slices.Sort(whole)
-		return []lookup{whole}
+// lookupsIn returns the largest parts of a join that have no results. Its columns begin at an ordinal of these rows.
+func (r *rows) lookupsIn(join joinTree, first int) (found []lookup) {
+	r.budget.Charge(len(join.tableOf) / maxSearched)
+	hasResults := make([]bool, join.root.tables)
+	for i, table := range join.tableOf {
+		isOfResults := func(o origin) bool { return o.of != nil }
+		hasResults[table] = hasResults[table] || slices.ContainsFunc(r.columns[first+i], isOfResults)
 	}
 
-	switch n := n.(type) {
-	case *logical.Filter:
-		return r.lookupsIn(n.Input, at)
-	case *logical.Project: // a join that has gained the signs of its values is below one
-		below := slices.Repeat([]int{-1}, logical.Width(n.Input))
-		r.budget.Charge(len(below) / maxSearched)
-		for i, e := range n.Exprs {
-			column, isPlain := e.(*expr.Column)
-			if !isPlain {
-				return nil
+	lookupOf := make([]int, len(hasResults))
+	var assign func(part *joinNode, from int)
+	assign = func(part *joinNode, from int) {
+		switch end := from + part.tables; {
+		case !slices.Contains(hasResults[from:end], true):
+			for table := from; table < end; table++ {
+				lookupOf[table] = len(found)
 			}
-			below[column.Index] = at[i]
+			found = append(found, nil)
+		case part.left != nil:
+			assign(part.left, from)
+			assign(part.right, from+part.left.tables)
 		}
-		return r.lookupsIn(n.Input, below)
-	case *logical.Join:
-		left := r.lookupsIn(n.Left, at[:logical.Width(n.Left)])
-		if !n.Kind.OutputsRight() {
-			return left
-		}
-		return append(left, r.lookupsIn(n.Right, at[logical.Width(n.Left):])...)
 	}
-	return nil
+	assign(join.root, 0)
+
+	for i, table := range join.tableOf {
+		if !hasResults[table] {
+			found[lookupOf[table]] = append(found[lookupOf[table]], first+i)
+		}
+	}
+	return found
 }
 
 func (r *rows) markLookup(l lookup, condition expr.Expr) {

@@ -19,6 +19,7 @@ type checker struct {
 	budget       *steps.Budget
 	mixtures     []mixture
 	inputs       map[logical.Node]*rows // see rowsAt
+	joins        joinTrees
 	havings      doubt.Havings
 	feedsFigures bool // the output is stored, or the rows of a recursion
 
@@ -29,7 +30,7 @@ type checker struct {
 
 func newChecker(tables map[*schema.Table]Meaning) *checker {
 	return &checker{
-		tables: tables, inputs: map[logical.Node]*rows{},
+		tables: tables, inputs: map[logical.Node]*rows{}, joins: joinTrees{},
 		borrowed: map[logical.Node]bool{}, atViews: map[viewColumn]*results{},
 	}
 }
@@ -62,7 +63,7 @@ func (c *checker) visit(n logical.Node) rows {
 	if _, isPolicy := n.(*logical.Barrier); isPolicy {
 		in.compared, inherited = nil, 0
 	}
-	in.markLookups(n)
+	in.markLookups(n, c.joins)
 	in.known = map[expr.Expr][]origin{}
 	in.visitExpressions(n)
 	out.fixed = in.fixed

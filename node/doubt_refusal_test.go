@@ -40,6 +40,14 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 			"SELECT id FROM labs WHERE test = 'GLU' AND unit IN ('mg/dL', 'mg/dl') ORDER BY value DESC LIMIT 1", "108",
 		},
 		{
+			"SELECT COUNT(*) FROM labs WHERE test = 'GLU' AND value < 100", "your threshold to be in mg/dL",
+			"SELECT COUNT(*) FROM labs WHERE test = 'GLU' AND value < 100 AND unit IN ('mg/dL', 'mg/dl')", "1",
+		},
+		{
+			"SELECT AVG(value) FROM labs WHERE test = 'GLU' AND value < 100", "your threshold to be in mg/dL",
+			"SELECT AVG(value) FROM labs WHERE test = 'GLU' AND value < 100 AND unit IN ('mg/dL', 'mg/dl')", "90.00000",
+		},
+		{
 			"SELECT ROUND(AVG(value), 2) FROM labs WHERE test = 'CRP'", "CRP has 1 reported limit",
 			"SELECT ROUND(AVG(LIMITS_AS(value, 'half')), 2) FROM labs WHERE test = 'CRP'", "2.75",
 		},
@@ -66,6 +74,22 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 
 	if _, text := s.refusalOf("SUMMARIZE SELECT value FROM labs WHERE test = 'GLU'"); !strings.Contains(text, "has 1 ") {
 		t.Errorf("rows that are read several times count several times: %s", text)
+	}
+
+	const twoTests = "SELECT COUNT(*) FROM labs WHERE test IN ('GLU', 'HB') AND value < 100"
+	if doubts, text := s.refusalOf(twoTests); doubts.Corrected != "" || !strings.Contains(text, "its own threshold") {
+		t.Errorf("no statement can tell the unit of a threshold for two tests: %s", text)
+	}
+
+	s.withSigns()
+	for sql, rows := range map[string]string{
+		"SELECT value, COUNT(*) FROM r WHERE id < 3 GROUP BY 1":   "0.5,1,< | 0.5,1,NULL",
+		"SELECT COUNT(*) FROM r x WHERE id < 3 GROUP BY x.value":  "1,< | 1,NULL",
+		"SELECT value, COUNT(*) FROM r WHERE id < 3 GROUP BY ALL": "0.5,1,< | 0.5,1,NULL",
+		"SELECT COUNT(DISTINCT r.value) FROM r":                   "5",
+	} {
+		doubts, _ := s.refusalOf(sql)
+		s.expect(doubts.Corrected, rows, "")
 	}
 
 	const correlation = "SELECT CORR(a.value, b.value) FROM labs a, labs b WHERE a.test = 'K' AND b.test = 'GLU'"

@@ -134,11 +134,76 @@ func TestALoweredLimitIsNotStoredAsAReportedOne(t *testing.T) {
 		"CREATE TABLE g AS SELECT LIMITS_AS(value, 'half') - 0.3 AS d FROM r": false,
 		"CREATE TABLE h AS SELECT value * 2 + 1 AS d FROM r":                  false,
 		"UPDATE r SET value = value - 0.3 WHERE id = 5":                       false,
+		"UPDATE r SET value = value - 0.1":                                    true,
 	})
-	if got := s.sql("UPDATE r SET value = value - 0.1").warnings; !strings.Contains(got, "may be negative") {
-		t.Errorf("a correction in place has the warnings %q", got)
-	}
-	s.refuses("SELECT COUNT(*) FROM f WHERE d > -9", "doubtful-answer")
+	s.expect("SELECT AS_REPORTED(value) FROM r WHERE id = 1", "<0.5", "")
+	s.refusesJust(map[string]bool{
+		"SELECT COUNT(*) FROM f WHERE d > -9":                                  true,
+		"SELECT COUNT_IF((d + 10) * 2 >= 0) FROM f":                            true,
+		"SELECT COUNT_IF((value + 10) * 2 >= 0) FROM r":                        false,
+		"/* assay_accept=limits-as-values */ UPDATE r SET value = value - 0.1": false,
+	})
+}
+
+func TestABucketFromZeroHoldsALimit(t *testing.T) {
+	s := openQuietSite(t, nil).withSigns()
+	s.expect("SELECT WIDTH_BUCKET(value, 0, 20, 3), COUNT(*) FROM r GROUP BY 1", "1,3 | 4,2", "")
+	s.expect("SELECT id, WIDTH_BUCKET(value, 0, 5, 10) FROM r WHERE id < 4", "1,1 | 2,2 | 3,9", "")
+	s.refuses("SELECT WIDTH_BUCKET(value, 0, 2, 10), COUNT(*) FROM r GROUP BY 1", "doubtful-answer")
+}
+
+func TestLimitsOfAnOuterQueryCanBeChosen(t *testing.T) {
+	s := openQuietSite(t, nil).withSigns()
+	s.expect("SELECT id, (SELECT COUNT(*) FROM r b WHERE b.id < LIMITS_AS(a.value, 'zero') + 1) FROM r a",
+		"1,0 | 2,1 | 3,4 | 4,5 | 5,5", "")
+	s.expect("SELECT id, (SELECT SUM(b.id * LIMITS_AS(a.value, 'half')) FROM r b WHERE b.id = a.id) FROM r a WHERE id < 3",
+		"1,0.25 | 2,1.00", "")
+	s.expect("SELECT id FROM r a WHERE EXISTS (SELECT 1 FROM r b WHERE b.id = 8 * LIMITS_AS(a.value, 'half'))", "1 | 2", "")
+	s.refusesJust(map[string]bool{
+		"SELECT id, (SELECT COUNT(*) FROM r b WHERE LIMITS_AS(b.value, 'half') < LIMITS_AS(a.value, 'half')) FROM r a":             false,
+		"SELECT id, (SELECT COUNT(*) FROM r b WHERE LIMITS_AS(b.value, 'limit') < LIMITS_AS(a.value, 'limit')) FROM r a":           false,
+		"SELECT id, (SELECT AVG(b.id - LIMITS_AS(a.value, 'limit')) FROM r b) FROM r a":                                            false,
+		"SELECT AVG((SELECT COUNT(*) FROM r b WHERE b.id < LIMITS_AS(a.value, 'limit'))) FROM r a":                                 false,
+		"SELECT COUNT(*) FROM r a WHERE 2 < (SELECT COUNT(*) FROM r b WHERE b.id < LIMITS_AS(a.value, 'half'))":                    false,
+		"SELECT id FROM r a WHERE NOT EXISTS (SELECT 1 FROM r b WHERE b.id > LIMITS_AS(a.value, 'limit'))":                         false,
+		"SELECT id, k FROM r a, LATERAL (SELECT b.id AS k FROM r b WHERE b.id > LIMITS_AS(a.value, 'limit') ORDER BY 1 LIMIT 1) x": false,
+	})
+	s.refuses("SELECT id, (SELECT COUNT(*) FROM r b WHERE b.id < a.value * a.id) FROM r a", "doubtful-answer")
+}
+
+func TestATestOfSomeWordsLeavesTheOthersInDoubt(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.sql("CREATE TABLE w (id INT, value DECIMAL(9,1), value__text TEXT)",
+		"INSERT INTO w (id, value) VALUES (1, 4), (2, 'haemolysed'), (3, '2+'), (4, '5 mg')")
+	s.refusesJust(map[string]bool{
+		"SELECT AVG(value) FROM w WHERE value__text IS NULL OR value__text <> 'haemolysed'": true,
+		"SELECT AVG(value), COUNT_IF(value__text = 'haemolysed') FROM w":                    true,
+		"SELECT AVG(CASE value__text WHEN '2+' THEN 2 ELSE value END) FROM w":               true,
+
+		"SELECT AVG(CASE value__text WHEN '2+' THEN 2 WHEN '5 mg' THEN 5 ELSE value END) FROM w":   false,
+		"SELECT AVG(COALESCE(value, CAST(REGEXP_SUBSTR(value__text, '[0-9]+') AS DOUBLE))) FROM w": false,
+		"SELECT AVG(value) FROM w WHERE value__text IS NULL OR value__text = 'haemolysed'":         false,
+		"SELECT AVG(value) FILTER (WHERE COALESCE(value__text, '') = '') FROM w":                   false,
+		"SELECT AVG(value), COUNT(value__text) FROM w":                                             false,
+		"SELECT value__text, AVG(value) FROM w GROUP BY 1":                                         false,
+		"SELECT COUNT(*) FROM w WHERE value > 3 AND value__text IS NULL":                           false,
+		"SELECT COUNT(*) FROM w WHERE value > 3 OR value__text IS NOT NULL":                        false,
+		"SELECT COUNT(*) FROM w WHERE value IS NULL AND value__text IS NULL":                       false,
+		"SELECT COUNT(*) FROM w WHERE value IS NOT NULL OR value__text IS NOT NULL":                false,
+		"SELECT id FROM w WHERE value__text IS NULL ORDER BY value LIMIT 1":                        false,
+	})
+}
+
+func TestFiguresOverMaskedSignsAreRefusedWhateverTheRows(t *testing.T) {
+	s := openQuietSite(t, nil).withPotassium().withUsers()
+	s.sql("CREATE USER cy", "GRANT SELECT ON labs TO cy", "CREATE MASK ON labs (value__comparator) TO cy USING NULL")
+	s.as("cy").refusesJust(map[string]bool{
+		"SELECT AVG(value) FROM labs WHERE test = 'CRP'":                     true,
+		"SELECT AVG(value) FROM labs WHERE test = 'K'":                       true,
+		"SELECT AVG(LIMITS_AS(value, 'limit')) FROM labs WHERE test = 'CRP'": false,
+		"SELECT COUNT(value) FROM labs WHERE test = 'CRP'":                   false,
+		"SELECT value FROM labs WHERE test = 'CRP'":                          false,
+	})
 }
 
 func TestLimitsBeyondTheKeptRanksDoNotCount(t *testing.T) {

@@ -93,7 +93,7 @@ func (b *Binder) BindAssigned(q sqlparse.Query, d *Destination, check func(logic
 	if raise := st.onDoubt; raise != nil {
 		st.onDoubt = func(doubted doubt.Doubt) {
 			// In SET crp = crp * factor, the sign stays beside its value.
-			if doubted.Figure != nil && doubted.Code == doubt.Limits && d.assigns(doubted.Figure.Value) {
+			if f := doubted.Figure; f != nil && doubted.Code == doubt.Limits && !f.IsLowered && d.assigns(f.Value) {
 				doubted.Figure = nil
 			}
 			raise(doubted)

@@ -78,6 +78,15 @@ func (t companionTables) MayHold(scan *logical.Scan, column int) bool {
 	return a.RowFilter != nil || t.mayHold(scan, id)
 }
 
+func (t companionTables) MasksAlone(scan *logical.Scan, companion int) bool {
+	if scan.Table.ID == 0 {
+		return false
+	}
+	masks, c := t.accessOf(scan).Masks, scan.Table.Columns[companion]
+	base, _ := scan.Table.Base(c)
+	return masks[c.ID] != nil && masks[scan.Table.Columns[base].ID] == nil
+}
+
 func (t companionTables) ValueOfUnit(scan *logical.Scan, column int) int {
 	for _, r := range t.totals.units[scan.Table].Results {
 		if r.Unit == column {

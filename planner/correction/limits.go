@@ -3,7 +3,9 @@ package correction
 import (
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // context says what an expression does with a value inside it.
@@ -34,6 +36,9 @@ func (p *draft) chooseLimits(part any, value string, in context) {
 				p.assume("counts <x as half of x, and >x as x")
 			}
 		case *sqlparse.Call:
+			if n.Name == "count" && n.Distinct && len(n.Args) == 1 && isColumn(n.Args[0], value) {
+				p.countSignsApart(n.Args[0].Position(), value)
+			}
 			p.chooseLimits(n.Args, value, contextWithin(n, in)) // not its FILTER and OVER, which compare
 			return false
 		case *sqlparse.Select:
@@ -50,6 +55,13 @@ func (p *draft) chooseLimits(part any, value string, in context) {
 		}
 		return true
 	})
+}
+
+// countSignsApart makes <0.5 and 0.5 two values in the COUNT(DISTINCT) of the column at a position.
+func (p *draft) countSignsApart(column sqlparse.Pos, value string) {
+	at := p.withQualifier(column)
+	sign := p.text[at.Offset:column.Offset] + reported.QuoteName(schema.ComparatorRole.Name(value))
+	p.replace(at, p.source(at)+", COALESCE("+sign+", '=')")
 }
 
 func contextWithin(c *sqlparse.Call, outer context) context {

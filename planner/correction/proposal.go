@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind/doubt"
@@ -21,7 +22,7 @@ type Proposal struct {
 }
 
 // Proposals returns changed texts of a query that answer all findings, the best first. The best gives a figure for
-// each unit; the other keeps only the commonest unit of a single test.
+// each unit; the other keeps only the commonest unit of a single test, and is the only one for a threshold.
 func Proposals(text string, options sqlparse.Options, q sqlparse.Query, findings []Finding) (all []Proposal) {
 	options.Dialect = cmp.Or(sqlparse.DialectOf(text), options.Dialect)
 	for _, keepsOneUnit := range []bool{false, true} {
@@ -58,6 +59,9 @@ func (p *draft) answer(f Finding) {
 	switch groups := isGrouped(outer); {
 	case f.Code == doubt.Limits:
 		p.showSigns(outer, f.Value)
+		if groupsBy(outer, f.Value) {
+			p.showApart(outer, f, schema.ComparatorRole.Name(f.Value))
+		}
 	case f.Code == doubt.Words && groups && !mentions(outer.Where, f.Value): // or the words have no rows left to count
 		p.Items = addOnce(p.Items, "COUNT("+p.beside(f, schema.TextRole.Name(f.Value))+") AS words_left_out")
 	case f.Code == doubt.Words:
@@ -66,6 +70,7 @@ func (p *draft) answer(f Finding) {
 	case f.Code != doubt.MixedUnits || f.Unit == "":
 	case p.keepsOneUnit:
 		p.keepCommonestUnit(f)
+	case f.HasThreshold: // a count for each unit would run, and still use one number for all of them
 	default:
 		if f.hasSeveralTests() && groups { // tests that share a unit must not share a mean
 			p.showApart(outer, f, f.Test)
@@ -82,8 +87,7 @@ func (p *draft) showApart(outer *sqlparse.Select, f Finding, label string) {
 	}
 	p.Items = addOnce(p.Items, p.beside(f, label))
 
-	isKey := slices.ContainsFunc(outer.GroupBy, func(key sqlparse.Expr) bool { return isColumn(key, label) })
-	if isGrouped(outer) && !outer.GroupAll && !isKey {
+	if isGrouped(outer) && !outer.GroupAll && !groupsBy(outer, label) {
 		p.Keys = addOnce(p.Keys, p.beside(f, label))
 	}
 }
@@ -102,6 +106,9 @@ func (p *draft) keepCommonestUnit(f Finding) {
 		condition = " IN (" + p.dialect.Quote(unit) + ", " + p.dialect.Quote(strings.ReplaceAll(unit, "L", "l")) + ")"
 	}
 	p.Conditions = addOnce(p.Conditions, p.beside(f, f.Unit)+condition)
+	if f.HasThreshold {
+		p.assume("takes your threshold to be in " + unit)
+	}
 	p.assume("leaves the other units out")
 }
 
@@ -144,6 +151,21 @@ func isGrouped(s *sqlparse.Select) bool {
 		return !isSubquery
 	})
 	return found
+}
+
+// groupsBy reports whether a column is a grouping key, by its name or by its position in the select list.
+func groupsBy(s *sqlparse.Select, column string) bool {
+	keys := s.GroupBy
+	for i, item := range s.Items {
+		isPosition := func(key sqlparse.Expr) bool {
+			l, ok := key.(*sqlparse.Literal)
+			return ok && l.Text == strconv.Itoa(i+1)
+		}
+		if s.GroupAll || slices.ContainsFunc(s.GroupBy, isPosition) {
+			keys = append(slices.Clip(keys), item.Expr)
+		}
+	}
+	return slices.ContainsFunc(keys, func(key sqlparse.Expr) bool { return isColumn(key, column) })
 }
 
 func mentions(e sqlparse.Expr, column string) (found bool) {

@@ -24,6 +24,10 @@ type Figure struct {
 	Tally func() logical.Node
 	// IsAnonymous means that the doubt's message names nothing, so that even a reader without a tally may get it.
 	IsAnonymous bool
+	// HasThreshold means that the value is compared with a number, which grouping by the unit would not convert.
+	HasThreshold bool
+	// IsLowered means that the doubt is about a limit that would be stored after a subtraction.
+	IsLowered bool
 }
 
 // Tally counts the rows of some ways by their two carried columns, which are the test and the unit as texts. It returns

@@ -161,6 +161,16 @@ func monotoneOperand(e expr.Expr) expr.Expr {
 	return nil
 }
 
+// unshifted returns the operand of the innermost addition among the steps of monotoneOperand, or else e.
+func unshifted(e expr.Expr) expr.Expr {
+	for step := e; monotoneOperand(step) != nil; step = monotoneOperand(step) {
+		if isCall(step, "+", "-") {
+			e = monotoneOperand(step)
+		}
+	}
+	return e
+}
+
 // subtracts reports whether a sum or a difference may be less than the value that it starts from.
 func subtracts(e expr.Expr) bool {
 	isNegative := func(x expr.Expr) bool {

@@ -77,6 +77,7 @@ type place struct {
 type checker struct {
 	findings  []finding
 	handled   map[part]bool // a word that the query reads, or a sign that it shows in some form
+	disclosed map[part]bool // a word that the query counts, groups by or computes with, whichever word it is
 	ranked    []finding     // they decide which rows a top N or a window takes
 	merged    []finding     // at a DISTINCT whose rows nothing has counted yet
 	undecided []finding     // see noteUndecided
@@ -136,12 +137,14 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	var out []doubt.Doubt
 	raised := map[part]bool{}
 	for _, f := range slices.Concat(figures, unshown) {
-		isHandled := c.handled[f.part] && f.role == schema.TextRole
-		if !isHandled && !raised[f.part] && tables.MayHold(f.scan, f.column) {
-			j := judge{f, n, tables}
+		switch j := (judge{f, n, tables}); {
+		case c.disclosed[f.part] || raised[f.part]:
+		case tables.MayHold(f.scan, f.column):
 			d := j.doubt(figures, unshown, unshown)
 			d.Figure, raised[f.part] = j.figure(), true
 			out = append(out, d)
+		case f.role == schema.ComparatorRole && tables.MasksAlone(f.scan, f.column):
+			out, raised[f.part] = append(out, f.maskedSigns()), true
 		}
 	}
 	if output != Deferred {
@@ -496,6 +499,9 @@ func (c *checker) use(e expr.Expr, use Use, in [][]origin) {
 			c.handled[o.part] = c.handled[o.part] || c.at != nil && c.at.column > 0
 		case !o.base:
 			c.handled[o.part] = true
+			if use != compared && c.at != nil && c.at.use != compared { // a test may let other words pass unseen
+				remember(&c.disclosed, o.part, true)
+			}
 		case o.decided:
 		case use != counted || o.role == schema.TextRole:
 			c.record(o, use, nameOf(o, e, in))

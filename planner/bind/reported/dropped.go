@@ -68,7 +68,9 @@ func loweredLimits(n logical.Node, columns [][]origin, tables Tables) (doubts []
 			cond := logical.And(isBelow, r.call(">", value, literal.Int(0)))
 			return j.finds(r, doubt.Any(&logical.Filter{Input: r.in.nodes[0], Cond: cond}))
 		})
-		doubts = append(doubts, doubt.Doubt{Code: doubt.Limits, Message: message, Test: test, Figure: j.figure()})
+		figure := j.figure()
+		figure.IsLowered = true
+		doubts = append(doubts, doubt.Doubt{Code: doubt.Limits, Message: message, Test: test, Figure: figure})
 	}
 	return doubts
 }

@@ -317,6 +317,8 @@ func (r *relevance) isOpen(comparison expr.Expr, operands []signed, side int) ex
 		atZero, mayBeNegative := compare(e.Name, least[0], least[1]), predicate("<=", value.number, zero)
 		if slices.ContainsFunc(r.originsOf(value.number), func(o origin) bool { return o.lowered }) {
 			mayBeNegative = predicate("is not null", value.number)
+		} else if operand := unshifted(value.number); operand != value.number { // <-5 plus 10 is no reported <5
+			mayBeNegative = r.call("<=", operand, literal.Int(0))
 		}
 		switch greater := e.Name[0] == '>'; {
 		case isCall(e, "=", "<>", "<=>"):

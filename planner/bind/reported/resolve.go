@@ -17,6 +17,8 @@ type Tables interface {
 	Read(scan *logical.Scan, column int) expr.Expr
 	// MayHold reports whether a column may have values. The answer must not depend on anything hidden.
 	MayHold(scan *logical.Scan, column int) bool
+	// MasksAlone reports whether a companion is masked although its base column is not.
+	MasksAlone(scan *logical.Scan, companion int) bool
 	// ValueOfUnit returns the value whose unit a column is, or -1.
 	ValueOfUnit(scan *logical.Scan, column int) int
 	// TestOf returns the column that names the test of a value, or -1.

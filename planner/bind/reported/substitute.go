@@ -39,16 +39,16 @@ func limitsAs(args []expr.Expr, find Finder) (expr.Expr, error) {
 
 	var b builder
 	value := b.signed(args[0], find(Companion, args[0], schema.ComparatorRole))
-	out := value.number
-	if method != "limit" {
-		one := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)}
-		if method == "half" {
-			one.Value = schema.IntValue(factor.Type, 10) // 1.0, which keeps the product narrow
-		}
-		below := b.check(expr.NewIn(value.sign, []expr.Expr{literal.Text("<"), literal.Text("<=")}, false))
-		out = b.call("*", out, whole(b.call("if", below, &expr.Literal{Value: factor}, one)))
+	if method == "limit" { // an outer query's value must be plain before decorrelation groups by it
+		return find(func(number expr.Expr, _ schema.Role) expr.Expr { return plain(number) }, value.number, ""), b.err
 	}
-	return plain(out), b.err
+
+	one := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)}
+	if method == "half" {
+		one.Value = schema.IntValue(factor.Type, 10) // 1.0, which keeps the product narrow
+	}
+	below := b.check(expr.NewIn(value.sign, []expr.Expr{literal.Text("<"), literal.Text("<=")}, false))
+	return plain(b.call("*", value.number, whole(b.call("if", below, &expr.Literal{Value: factor}, one)))), b.err
 }
 
 // carryNumber is carry for the operand of a numberMarker. Only a probe follows anything through it: the words that may

@@ -1,10 +1,12 @@
 package reported
 
 import (
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // KeepThresholds prepares a bound call of a function for ReadSigns, if it compares a value with constants that binding
@@ -41,7 +43,8 @@ func markRounded(e expr.Expr, given []expr.Expr) expr.Expr {
 	return e
 }
 
-// withOuterBuckets finds the two buckets of WIDTH_BUCKET that have no end by comparisons. Only they can hold a limit.
+// withOuterBuckets finds the buckets of WIDTH_BUCKET that can hold a limit by comparisons. Those are the two that have
+// no end, and a first one that begins at 0.
 func withOuterBuckets(call expr.Expr, args []expr.Expr) expr.Expr {
 	value := args[0]
 	low, hasLow := constantNumber(args[1])
@@ -59,6 +62,11 @@ func withOuterBuckets(call expr.Expr, args []expr.Expr) expr.Expr {
 		markRounded(b.call(">=", value, args[2]), args[2:3]),
 	}
 	thens := []expr.Expr{literal.Int(0), literal.Int(int64(count) + 1)}
+	if millionths := math.Floor(high/count*1e6 + 1e-6); low == 0 && millionths < 1e15 {
+		end := &expr.Literal{Value: schema.IntValue(schema.DecimalType(15, 6), int64(millionths))}
+		whens = append(whens, markRounded(b.call("<", value, end), []expr.Expr{end}))
+		thens = append(thens, literal.Int(1))
+	}
 	if b.err != nil || isConstant(value) {
 		return call
 	}

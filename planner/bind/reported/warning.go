@@ -20,6 +20,18 @@ func (f finding) warning() doubt.Doubt {
 	return doubt.Doubt{Code: code, Message: message}
 }
 
+// maskedSigns is the doubt of a reader who sees numbers but not their signs. It holds whatever the rows are, since any
+// probe would let that reader ask which results are limits.
+func (f finding) maskedSigns() doubt.Doubt {
+	message := fmt.Sprintf("the signs of column %q are masked, so any limits (<x, >x) count as measurements; "+
+		"compute with LIMITS_AS(%s, 'limit') if you mean that, or ask for access to them", f.name, QuoteName(f.name))
+	return doubt.Doubt{
+		Code: doubt.Limits, Message: message,
+		Test:   doubt.Finds(doubt.Any(&logical.Values{Rows: [][]schema.Value{nil}})),
+		Figure: &doubt.Figure{Tally: func() logical.Node { return nil }, IsAnonymous: true},
+	}
+}
+
 // figure counts the limits, or the words with digits, of each test.
 func (j judge) figure() *doubt.Figure {
 	tally := func() logical.Node {
@@ -59,6 +71,8 @@ func (f finding) advice() string {
 			effect, value, companion)
 	case f.use == grouped:
 		return fmt.Sprintf("%s; group by AS_REPORTED(%s), or by %s as well", effect, value, companion)
+	case f.role == schema.ComparatorRole && groupUseOf(f.at) == distinctCount:
+		return fmt.Sprintf("%s; write COUNT(DISTINCT AS_REPORTED(%s))", effect, value)
 	case f.use == compared && f.role == schema.ComparatorRole:
 		return fmt.Sprintf("%s; write CERTAINLY_ABOVE(%s, x) or CERTAINLY_BELOW(%[2]s, x)", effect, value)
 	case f.role == schema.ComparatorRole: // limits are the extreme results, so leaving them out would bias the rest

@@ -39,6 +39,9 @@ type mixture struct {
 	tally *group // an aggregate that counts its units
 }
 
+// hasThreshold tells a comparison with a number from an order, which also compares.
+func (m mixture) hasThreshold() bool { return m.verb == compared && m.at.within != nil }
+
 // A mixture is large, and costs mixtureSteps whenever it is settled. Pairs of values can be very many, so they also pay
 // for their memory.
 const mixtureSteps, pairSteps = 40, 800
@@ -186,6 +189,8 @@ func Check(
 				d.Figure = &doubt.Figure{Tally: func() logical.Node { return nil }, IsAnonymous: true}
 			} else if how != returned {
 				d.Figure = c.figure(n, m.of, alike)
+				c.budget.Charge(len(c.mixtures))
+				d.Figure.HasThreshold = slices.ContainsFunc(c.mixtures, mixture.hasThreshold)
 			}
 			d.Test = doubt.Deferred(func() doubt.Test { return c.test(n, alike()) })
 			doubts, isRaised[d.Message] = append(doubts, d), true
@@ -291,6 +296,10 @@ func (m mixture) message() string {
 	if m.verb.leaves() {
 		return fmt.Sprintf("column %q has several %ss here, and nothing in the answer says which; "+
 			"select %q as well, %s", number, noun, label, choice)
+	}
+	if m.verb == compared {
+		return fmt.Sprintf("column %q is compared across %ss; give each %[2]s its own threshold or order, %[3]s",
+			number, noun, choice)
 	}
 	return fmt.Sprintf("column %q is %s across %ss; add %q to %s, %s", number, m.verb, noun, label, keys, choice)
 }

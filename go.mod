@@ -36,6 +36,7 @@ require (
 	github.com/labstack/echo/v4 v4.16.6
 	github.com/maypok86/otter/v2 v2.4.0
 	github.com/netresearch/go-cron v0.19.0
+	github.com/orisano/gosax v1.1.4
 	github.com/parquet-go/bitpack v1.1.1
 	github.com/parquet-go/parquet-go v0.34.2
 	github.com/peterh/liner v1.2.3

@@ -78,8 +78,8 @@ func parseList(archive Archive, name string, visitors map[string]func(*parser)) 
 			return nil
 		}
 
-		for _, a := range p.element.Attr {
-			size += len(a.Value)
+		for _, a := range p.attributes {
+			size += len(a.value)
 		}
 		if items++; items > maxListItems || size > maxListBytes {
 			return tooLarge("%s of the workbook has too many entries", name)

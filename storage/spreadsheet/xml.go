@@ -1,10 +1,7 @@
 package spreadsheet
 
 import (
-	"encoding/xml"
-	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strconv"
@@ -32,104 +29,6 @@ func damaged(format string, args ...any) error {
 
 func tooLarge(format string, args ...any) error {
 	return errs.New(errs.TooLarge, "workbook-too-large", format, args...).WithHint("save the table as CSV")
-}
-
-// parser pulls elements from one XML part in constant memory. Its error is sticky.
-type parser struct {
-	in      tokenLimiter
-	decoder *xml.Decoder
-	name    string
-	depth   int
-	element xml.StartElement // the latest one
-	err     error
-}
-
-// parse calls visit for each element of a part that visit does not consume itself. It reads to the end, where the
-// archive verifies the checksum.
-func parse(archive Archive, name string, visit func(*parser) error) error {
-	part, err := archive.Open(name)
-	if err != nil {
-		return err
-	}
-	defer part.Close()
-
-	p := &parser{in: tokenLimiter{r: part}, name: name}
-	p.decoder = xml.NewDecoder(&p.in)
-	for p.nextWithin(0) {
-		if err := visit(p); err != nil && p.err == nil {
-			return err
-		}
-	}
-	return p.err
-}
-
-// token returns the next token, or nil at the end or after an error.
-func (p *parser) token() xml.Token {
-	if p.err != nil {
-		return nil
-	}
-
-	p.in.used = 0
-	token, err := p.decoder.RawToken()
-	switch t := token.(type) {
-	case xml.StartElement:
-		p.element = t
-		p.depth++
-	case xml.EndElement:
-		p.depth--
-	}
-
-	switch {
-	case p.in.err != nil:
-		p.err = p.in.err
-	case errors.Is(err, io.EOF) && p.depth == 0:
-	case err != nil || p.depth < 0:
-		p.err = damaged("%s is not valid XML near byte %d", p.name, p.decoder.InputOffset())
-	default:
-		return token
-	}
-	return nil
-}
-
-// nextWithin advances to the next descendant of the open element at depth.
-func (p *parser) nextWithin(depth int) bool {
-	for p.depth >= depth {
-		switch p.token().(type) {
-		case nil:
-			return false
-		case xml.StartElement:
-			return true
-		}
-	}
-	return false
-}
-
-func (p *parser) tag() string { return p.element.Name.Local }
-
-func (p *parser) attr(name string) string {
-	for _, a := range p.element.Attr {
-		if a.Name.Local == name && a.Name.Space != "xmlns" {
-			return a.Value
-		}
-	}
-	return ""
-}
-
-func (p *parser) flag(name string) bool { return isTrue(p.attr(name)) }
-
-func isTrue(s string) bool { return s == "1" || strings.EqualFold(s, "true") }
-
-// appendText consumes the current element and appends its character data.
-func (p *parser) appendText(dst []byte) []byte {
-	for depth := p.depth; p.depth >= depth && p.err == nil; {
-		if data, ok := p.token().(xml.CharData); ok {
-			dst = append(dst, data...)
-		}
-		if len(dst) > maxTokenBytes {
-			p.err = tooLarge("a cell of the workbook is longer than %d bytes", maxTokenBytes)
-		}
-	}
-	return dst
 }
 
 // ornament matches raised text that means the same on the line.
@@ -175,22 +74,4 @@ func unescape(s string) string {
 		}
 		return string(utf16.Decode(units))
 	})
-}
-
-// tokenLimiter bounds the bytes read for one token, all of which encoding/xml buffers.
-type tokenLimiter struct {
-	r    io.Reader
-	used int
-	err  error // other than io.EOF
-}
-
-func (l *tokenLimiter) Read(p []byte) (int, error) {
-	n, err := l.r.Read(p)
-	if l.used += n; l.used > maxTokenBytes {
-		err = tooLarge("an element of the workbook is longer than %d bytes", maxTokenBytes)
-	}
-	if err != nil && !errors.Is(err, io.EOF) {
-		l.err = err
-	}
-	return n, err
 }

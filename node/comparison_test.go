@@ -29,6 +29,7 @@ func TestBinsReadTheSign(t *testing.T) {
 	s.expectSound(map[string]string{
 		"SELECT id, CASE WHEN v < 5 THEN 0 WHEN v > 60 THEN 99 ELSE v END FROM r": "1,0 | 2,5 | 3,30 | 4,60 | 5,99",
 		"SELECT id, WIDTH_BUCKET(v, 5, 60, 11) FROM r":                            "1,0 | 2,1 | 3,6 | 4,12 | 5,12",
+		"SELECT id, WIDTH_BUCKET(v, 0, 60, 12) FROM r":                            "1,1 | 2,2 | 3,7 | 4,13 | 5,13",
 		"SELECT id, INTERVAL(v, 5, 60) FROM r":                                    "1,0 | 2,1 | 3,1 | 4,2 | 5,2",
 		"SELECT id, CASE v WHEN 5 THEN 1 WHEN 60 THEN 2 ELSE 0 END FROM r":        "1,0 | 2,1 | 3,0 | 4,2 | 5,0",
 		"SELECT id, AS_REPORTED(IF(v > 60, v, NULL)) FROM r WHERE id > 3":         "4,NULL | 5,>60",
@@ -39,7 +40,7 @@ func TestBinsReadTheSign(t *testing.T) {
 		"SELECT id FROM r JOIN" + bins + "ON v >= low AND v < high WHERE bin = 2": "2 | 3",
 	})
 	s.warnsOf("limits-as-values", map[string]bool{
-		"SELECT WIDTH_BUCKET(v, 0, 60, 12) FROM r":                  true,
+		"SELECT WIDTH_BUCKET(v, 0, 60, 20) FROM r":                  true,
 		"SELECT WIDTH_BUCKET(v, 5, 60.5, 12) FROM r":                true,
 		"SELECT INTERVAL(v, 5, 60.5) FROM r":                        true,
 		"SELECT AS_REPORTED(IF(v > 3, v, NULL)) FROM r":             true,

@@ -48,6 +48,20 @@ func TestRefusalNamesTheTestAndPrintsAStatementThatRuns(t *testing.T) {
 			"SELECT AVG(value) FROM labs WHERE test = 'GLU' AND value < 100 AND unit IN ('mg/dL', 'mg/dl')", "90.00000",
 		},
 		{
+			"SELECT COUNT(*) FROM labs WHERE test = 'GLU' GROUP BY id HAVING MAX(value) > 4", "your threshold",
+			"SELECT COUNT(*) FROM labs WHERE test = 'GLU' AND unit IN ('mg/dL', 'mg/dl') GROUP BY id HAVING MAX(value) > 4", "1",
+		},
+		{
+			"SELECT COUNT_IF(test = 'GLU' AND value > 4), COUNT(*) FROM labs", "your threshold",
+			"SELECT COUNT_IF(test = 'GLU' AND value > 4), COUNT(*) FROM labs " +
+				"WHERE (test IS DISTINCT FROM 'GLU' OR unit IN ('mg/dL', 'mg/dl'))", "1,108",
+		},
+		{
+			"SELECT MIN(g.value) FROM labs g, labs k WHERE g.test = 'GLU' AND k.test = 'K' AND k.value > 1", "GLU has",
+			"SELECT MIN(g.value), g.unit FROM labs g, labs k WHERE g.test = 'GLU' AND k.test = 'K' AND k.value > 1 " +
+				"GROUP BY g.unit", "5.0,mmol/L | 90.0,mg/dL",
+		},
+		{
 			"SELECT ROUND(AVG(value), 2) FROM labs WHERE test = 'CRP'", "CRP has 1 reported limit",
 			"SELECT ROUND(AVG(LIMITS_AS(value, 'half')), 2) FROM labs WHERE test = 'CRP'", "2.75",
 		},

@@ -114,6 +114,8 @@ func TestCountsDoNotMergeALimitWithItsNumber(t *testing.T) {
 	} {
 		statements[sql] = false
 	}
+	statements["SELECT COUNT(DISTINCT value) OVER () FROM r"] = true
+	statements["SELECT COUNT(DISTINCT AS_REPORTED(value)) OVER (), COUNT(value) OVER () FROM r"] = false
 	s.refusesJust(statements)
 }
 
@@ -140,7 +142,9 @@ func TestALoweredLimitIsNotStoredAsAReportedOne(t *testing.T) {
 	s.refusesJust(map[string]bool{
 		"SELECT COUNT(*) FROM f WHERE d > -9":                                  true,
 		"SELECT COUNT_IF((d + 10) * 2 >= 0) FROM f":                            true,
-		"SELECT COUNT_IF((value + 10) * 2 >= 0) FROM r":                        false,
+		"SELECT COUNT_IF((value + 10) * 2 >= 20) FROM r":                       false,
+		"SELECT COUNT_IF(value + 10 > 10) FROM r":                              true,
+		"SELECT COUNT_IF(value + 1 > 0) FROM r":                                false,
 		"/* assay_accept=limits-as-values */ UPDATE r SET value = value - 0.1": false,
 	})
 }
@@ -176,21 +180,32 @@ func TestATestOfSomeWordsLeavesTheOthersInDoubt(t *testing.T) {
 	s.sql("CREATE TABLE w (id INT, value DECIMAL(9,1), value__text TEXT)",
 		"INSERT INTO w (id, value) VALUES (1, 4), (2, 'haemolysed'), (3, '2+'), (4, '5 mg')")
 	s.refusesJust(map[string]bool{
-		"SELECT AVG(value) FROM w WHERE value__text IS NULL OR value__text <> 'haemolysed'": true,
-		"SELECT AVG(value), COUNT_IF(value__text = 'haemolysed') FROM w":                    true,
-		"SELECT AVG(CASE value__text WHEN '2+' THEN 2 ELSE value END) FROM w":               true,
+		"SELECT AVG(value) FROM w WHERE value__text IS NULL OR value__text <> 'haemolysed'":                      true,
+		"SELECT AVG(value), COUNT(value__text) FILTER (WHERE value__text = 'haemolysed') FROM w":                 true,
+		"SELECT AVG(value), COUNT(value__text) FROM w WHERE value > 1":                                           true,
+		"SELECT AVG(value) FROM (SELECT value, COALESCE(value__text, '') AS t FROM w) x WHERE t <> 'haemolysed'": true,
+		"SELECT AVG(value), COUNT_IF(value__text = 'haemolysed') FROM w":                                         true,
+		"SELECT AVG(CASE value__text WHEN '2+' THEN 2 ELSE value END) FROM w":                                    true,
 
-		"SELECT AVG(CASE value__text WHEN '2+' THEN 2 WHEN '5 mg' THEN 5 ELSE value END) FROM w":   false,
-		"SELECT AVG(COALESCE(value, CAST(REGEXP_SUBSTR(value__text, '[0-9]+') AS DOUBLE))) FROM w": false,
-		"SELECT AVG(value) FROM w WHERE value__text IS NULL OR value__text = 'haemolysed'":         false,
-		"SELECT AVG(value) FILTER (WHERE COALESCE(value__text, '') = '') FROM w":                   false,
-		"SELECT AVG(value), COUNT(value__text) FROM w":                                             false,
-		"SELECT value__text, AVG(value) FROM w GROUP BY 1":                                         false,
-		"SELECT COUNT(*) FROM w WHERE value > 3 AND value__text IS NULL":                           false,
-		"SELECT COUNT(*) FROM w WHERE value > 3 OR value__text IS NOT NULL":                        false,
-		"SELECT COUNT(*) FROM w WHERE value IS NULL AND value__text IS NULL":                       false,
-		"SELECT COUNT(*) FROM w WHERE value IS NOT NULL OR value__text IS NOT NULL":                false,
-		"SELECT id FROM w WHERE value__text IS NULL ORDER BY value LIMIT 1":                        false,
+		"SELECT AVG(CASE value__text WHEN '2+' THEN 2 WHEN '5 mg' THEN 5 ELSE value END) FROM w":           false,
+		"SELECT AVG(COALESCE(value, CAST(REGEXP_SUBSTR(value__text, '[0-9]+') AS DOUBLE))) FROM w":         false,
+		"SELECT AVG(value) FROM w WHERE value__text IS NULL OR value__text = 'haemolysed'":                 false,
+		"SELECT AVG(value) FILTER (WHERE COALESCE(value__text, '') = '') FROM w":                           false,
+		"SELECT AVG(value), COUNT(value__text) FROM w":                                                     false,
+		"SELECT AVG(value), COUNT_IF(value__text IS NOT NULL) FROM w":                                      false,
+		"SELECT AVG(value), COUNT(value__text) FILTER (WHERE id > 0) FROM w":                               false,
+		"SELECT value__text, COUNT(*) FROM w WHERE value IS NULL GROUP BY 1":                               false,
+		"SELECT id FROM w WHERE COALESCE(value, CAST(REGEXP_SUBSTR(value__text, '[0-9]+') AS DOUBLE)) > 3": false,
+		"SELECT id, CASE WHEN value__text IS NOT NULL THEN 'word' WHEN value > 3 THEN 'high' END FROM w":   false,
+		"SELECT id, COALESCE(value__text, CAST(value AS CHAR)) FROM w":                                     false,
+		"SELECT id, COALESCE(CAST(value AS CHAR), value__text) FROM w":                                     false,
+		"SELECT id, IF(value IS NULL, value__text, 'number') FROM w":                                       false,
+		"SELECT value__text, AVG(value) FROM w GROUP BY 1":                                                 false,
+		"SELECT COUNT(*) FROM w WHERE value > 3 AND value__text IS NULL":                                   false,
+		"SELECT COUNT(*) FROM w WHERE value > 3 OR value__text IS NOT NULL":                                false,
+		"SELECT COUNT(*) FROM w WHERE value IS NULL AND value__text IS NULL":                               false,
+		"SELECT COUNT(*) FROM w WHERE value IS NOT NULL OR value__text IS NOT NULL":                        false,
+		"SELECT id FROM w WHERE value__text IS NULL ORDER BY value LIMIT 1":                                false,
 	})
 }
 
@@ -202,8 +217,8 @@ func TestFiguresOverMaskedSignsAreRefusedWhateverTheRows(t *testing.T) {
 		"SELECT AVG(value) FROM labs WHERE test = 'K'":                       true,
 		"SELECT AVG(LIMITS_AS(value, 'limit')) FROM labs WHERE test = 'CRP'": false,
 		"SELECT COUNT(value) FROM labs WHERE test = 'CRP'":                   false,
-		"SELECT value FROM labs WHERE test = 'CRP'":                          false,
 	})
+	s.as("cy").expect("SELECT value, unit FROM labs WHERE id = 106", "5.0,mg/L", "limits-as-values")
 }
 
 func TestLimitsBeyondTheKeptRanksDoNotCount(t *testing.T) {

@@ -101,6 +101,7 @@ func (s *execution) addFinding(b *bind.Binder, to *Doubts, d doubt.Doubt) {
 			return
 		}
 		if message = d.Message; s.teaches() {
+			f.IsCompared = f.HasThreshold != nil && f.HasThreshold()
 			f.Counts = s.tally(b, tree)
 		}
 	})

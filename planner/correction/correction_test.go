@@ -46,7 +46,7 @@ func TestProposals(t *testing.T) {
 	}{
 		{"SELECT SUM(value) FROM t WHERE a OR b HAVING 1;", twoUnits, []string{
 			"SELECT SUM(value), unit FROM t WHERE a OR b GROUP BY unit HAVING 1;",
-			"SELECT SUM(value) FROM t WHERE (a OR b) AND unit IN ('mg/dL', 'mg/dl') HAVING 1;",
+			"SELECT SUM(value) FROM t WHERE (a OR b) AND (test IS DISTINCT FROM 'GLU' OR unit IN ('mg/dL', 'mg/dl')) HAVING 1;",
 		}},
 		{"WITH x AS (SELECT * FROM t WHERE a) SELECT a, SUM(value) FROM x GROUP BY ALL", twoTests, []string{
 			"WITH x AS (SELECT * FROM t WHERE a) SELECT a, SUM(value), test, unit FROM x GROUP BY ALL",

@@ -19,6 +19,8 @@ type Finding struct {
 	doubt.Figure
 	Code   string
 	Counts []Count // empty if the reader may not learn them
+
+	IsCompared bool // the result of HasThreshold
 }
 
 // Count is the number of doubtful rows with a test and a unit. Either may be empty.

@@ -69,8 +69,8 @@ func (p *draft) answer(f Finding) {
 		p.assume("leaves the words out")
 	case f.Code != doubt.MixedUnits || f.Unit == "":
 	case p.keepsOneUnit:
-		p.keepCommonestUnit(f)
-	case f.HasThreshold: // a count for each unit would run, and still use one number for all of them
+		p.keepCommonestUnit(outer, f)
+	case f.IsCompared: // a count for each unit would run, and still use one number for all of them
 	default:
 		if f.hasSeveralTests() && groups { // tests that share a unit must not share a mean
 			p.showApart(outer, f, f.Test)
@@ -92,12 +92,12 @@ func (p *draft) showApart(outer *sqlparse.Select, f Finding, label string) {
 	}
 }
 
-func (p *draft) keepCommonestUnit(f Finding) {
+func (p *draft) keepCommonestUnit(outer *sqlparse.Select, f Finding) {
 	if len(f.Counts) == 0 || f.hasSeveralTests() {
 		return
 	}
-	unit := commonestFirst(f.Counts)[0].Unit
-	if unit == "" || label(unit) != unit {
+	test, unit := f.Counts[0].Test, commonestFirst(f.Counts)[0].Unit
+	if unit == "" || label(unit) != unit || label(test) != test {
 		return
 	}
 
@@ -105,8 +105,12 @@ func (p *draft) keepCommonestUnit(f Finding) {
 	if strings.Contains(unit, "L") { // the counts have both spellings of the litre as one
 		condition = " IN (" + p.dialect.Quote(unit) + ", " + p.dialect.Quote(strings.ReplaceAll(unit, "L", "l")) + ")"
 	}
-	p.Conditions = addOnce(p.Conditions, p.beside(f, f.Unit)+condition)
-	if f.HasThreshold {
+	condition = p.beside(f, f.Unit) + condition
+	if f.Test != "" && test != "" && !requiresOne(outer.Where, f.Test) { // the query may also count other tests
+		condition = "(" + p.beside(f, f.Test) + " IS DISTINCT FROM " + p.dialect.Quote(test) + " OR " + condition + ")"
+	}
+	p.Conditions = addOnce(p.Conditions, condition)
+	if f.IsCompared {
 		p.assume("takes your threshold to be in " + unit)
 	}
 	p.assume("leaves the other units out")
@@ -166,6 +170,20 @@ func groupsBy(s *sqlparse.Select, column string) bool {
 		}
 	}
 	return slices.ContainsFunc(keys, func(key sqlparse.Expr) bool { return isColumn(key, column) })
+}
+
+// requiresOne reports whether a condition, which may be nil, allows only one value of a column.
+func requiresOne(condition sqlparse.Expr, column string) bool {
+	switch c := condition.(type) {
+	case *sqlparse.Logic:
+		return !c.Or && slices.ContainsFunc(c.Operands, func(e sqlparse.Expr) bool { return requiresOne(e, column) })
+	case *sqlparse.Call:
+		if c.Name == "=" && isColumn(c.Args[0], column) {
+			_, isConstant := c.Args[1].(*sqlparse.Literal)
+			return isConstant
+		}
+	}
+	return false
 }
 
 func mentions(e sqlparse.Expr, column string) (found bool) {

@@ -24,8 +24,8 @@ type Figure struct {
 	Tally func() logical.Node
 	// IsAnonymous means that the doubt's message names nothing, so that even a reader without a tally may get it.
 	IsAnonymous bool
-	// HasThreshold means that the value is compared with a number, which grouping by the unit would not convert.
-	HasThreshold bool
+	// HasThreshold, if set, reports whether the value is compared with a number, which no grouping would convert.
+	HasThreshold func() bool
 	// IsLowered means that the doubt is about a limit that would be stored after a subtraction.
 	IsLowered bool
 }

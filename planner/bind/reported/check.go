@@ -6,6 +6,7 @@ import (
 	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/steps"
 )
@@ -71,17 +72,19 @@ type place struct {
 
 	signs []string // that a formula leaves undecided; expr is then their column
 
+	testsWord bool // it has looked for particular words
+
 	column int // 1 + the output column of the node that it computes, or 0 if it chooses or groups the rows
 }
 
 type checker struct {
 	findings  []finding
 	handled   map[part]bool // a word that the query reads, or a sign that it shows in some form
-	disclosed map[part]bool // a word that the query counts, groups by or computes with, whichever word it is
-	ranked    []finding     // they decide which rows a top N or a window takes
-	merged    []finding     // at a DISTINCT whose rows nothing has counted yet
-	undecided []finding     // see noteUndecided
-	tested    []origin      // the signs that conditions have read so far
+	words     wordUses
+	ranked    []finding // they decide which rows a top N or a window takes
+	merged    []finding // at a DISTINCT whose rows nothing has counted yet
+	undecided []finding // see noteUndecided
+	tested    []origin  // the signs that conditions have read so far
 	havings   doubt.Havings
 	at        *place // where the checker is
 	budget    *steps.Budget
@@ -126,10 +129,10 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 
 	var figures, cells []finding
 	for _, f := range findings {
-		if f.isFigure() {
-			figures = append(figures, f)
-		} else {
+		if !f.isFigure() {
 			cells = append(cells, f)
+		} else if !c.words.excuse(f) {
+			figures = append(figures, f)
 		}
 	}
 	rankedWords := slices.DeleteFunc(c.ranked, func(f finding) bool { return f.role != schema.TextRole })
@@ -138,12 +141,12 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	raised := map[part]bool{}
 	for _, f := range slices.Concat(figures, unshown) {
 		switch j := (judge{f, n, tables}); {
-		case c.disclosed[f.part] || raised[f.part]:
+		case raised[f.part]:
 		case tables.MayHold(f.scan, f.column):
 			d := j.doubt(figures, unshown, unshown)
 			d.Figure, raised[f.part] = j.figure(), true
 			out = append(out, d)
-		case f.role == schema.ComparatorRole && tables.MasksAlone(f.scan, f.column):
+		case f.hasMaskedSigns(tables):
 			out, raised[f.part] = append(out, f.maskedSigns()), true
 		}
 	}
@@ -157,6 +160,10 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 		if !c.handled[f.part] && len(out) < maxDoubts && tables.MayHold(f.scan, f.column) {
 			d := judge{f, n, tables}.doubt(cells, rankedWords, nil)
 			d.Minor = raised[f.part]
+			out = append(out, d)
+		} else if !c.handled[f.part] && !raised[f.part] && f.hasMaskedSigns(tables) {
+			d := f.maskedSigns()
+			d.Figure = nil
 			out = append(out, d)
 		}
 		c.handled[f.part] = true // one warning is enough
@@ -210,12 +217,12 @@ func (c *checker) visit(n logical.Node) [][]origin {
 		c.findings = append(c.findings, mergedBy(n, alike)...)
 		out := in
 		for _, call := range n.Calls {
-			name := ""
+			var spec aggregate.Spec
 			if call.Spec.Aggregate != nil {
-				name = call.Spec.Aggregate.Name
+				spec = *call.Spec.Aggregate
 			}
 			args := logical.SelectColumns(n.Input, call.Args).Exprs
-			out = append(out, c.visitCall(place{node: n, in: alike, column: 1 + len(out)}, name, args))
+			out = append(out, c.visitCall(place{node: n, in: alike, column: 1 + len(out)}, spec, args))
 		}
 		return out
 	}
@@ -350,7 +357,7 @@ func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {
 		known := len(c.findings)
 		column := n.FirstCallColumn() + i
 		at := place{node: n, in: alike, call: &n.Calls[i], column: 1 + column}
-		out[column] = c.visitCall(at, call.Spec.Name, call.Args)
+		out[column] = c.visitCall(at, call.Spec, call.Args)
 		if name := call.Spec.Name; isPercentile(name) || name == "min" || name == "max" { // the percentiles 0 and 1
 			c.dropFindings(known, isSigned)
 		}
@@ -372,10 +379,10 @@ func signsOfPercentiles(n *logical.Aggregate, in [][]origin) (signs []origin) {
 	return slices.DeleteFunc(signs, func(o origin) bool { return !o.isSign() })
 }
 
-// visitCall handles an aggregate, or with an empty name another window function.
-func (c *checker) visitCall(at place, name string, args []expr.Expr) (result []origin) {
-	use := aggregated
-	if name == "count" && (at.call == nil || !at.call.Spec.Distinct) {
+// visitCall handles an aggregate, or with a zero spec another window function.
+func (c *checker) visitCall(at place, spec aggregate.Spec, args []expr.Expr) (result []origin) {
+	name, use := spec.Name, aggregated
+	if name == "count" && !spec.Distinct {
 		use = counted
 	} else if name == "count" { // COUNT(DISTINCT value, value__comparator)
 		at.in = c.groupedBy(args, at.in)
@@ -455,6 +462,7 @@ func (c *checker) originsOfFormula(e expr.Expr, in [][]origin) (out []origin) {
 	if len(out) == 0 {
 		return nil
 	}
+	c.noteWordsOfFormula(e, in, out)
 	if len(c.tested) > testedElsewhere {
 		c.noteUndecided(e, in, out)
 	}
@@ -499,9 +507,7 @@ func (c *checker) use(e expr.Expr, use Use, in [][]origin) {
 			c.handled[o.part] = c.handled[o.part] || c.at != nil && c.at.column > 0
 		case !o.base:
 			c.handled[o.part] = true
-			if use != compared && c.at != nil && c.at.use != compared { // a test may let other words pass unseen
-				remember(&c.disclosed, o.part, true)
-			}
+			c.noteWord(o.part, use)
 		case o.decided:
 		case use != counted || o.role == schema.TextRole:
 			c.record(o, use, nameOf(o, e, in))

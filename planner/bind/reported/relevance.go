@@ -312,14 +312,19 @@ func (r *relevance) isOpen(comparison expr.Expr, operands []signed, side int) ex
 		holds := compare(e.Name, operands[0], operands[1])
 
 		// A result below a positive limit is not negative, so <5 is within a range that begins at 0.
-		zero, least := r.check(expr.NewCast(literal.Text("0"), value.number.Type(), false)), slices.Clone(operands)
+		zeroOf := func(x expr.Expr) expr.Expr { return r.check(expr.NewCast(literal.Text("0"), x.Type(), false)) }
+		zero, least := zeroOf(value.number), slices.Clone(operands)
 		least[side] = signed{number: zero}
-		atZero, mayBeNegative := compare(e.Name, least[0], least[1]), predicate("<=", value.number, zero)
+		mayBeNegative := predicate("<=", value.number, zero)
 		if slices.ContainsFunc(r.originsOf(value.number), func(o origin) bool { return o.lowered }) {
 			mayBeNegative = predicate("is not null", value.number)
-		} else if operand := unshifted(value.number); operand != value.number { // <-5 plus 10 is no reported <5
+		} else if operand := unshifted(value.number); operand != value.number { // <5 plus 10 is at least 10
 			mayBeNegative = r.call("<=", operand, literal.Int(0))
+			least[side].number = logical.ReplaceExpr(value.number, func(x expr.Expr) (expr.Expr, bool) {
+				return zeroOf(operand), x == operand
+			})
 		}
+		atZero := compare(e.Name, least[0], least[1])
 		switch greater := e.Name[0] == '>'; {
 		case isCall(e, "=", "<>", "<=>"):
 			other := operands[1-side]

@@ -20,6 +20,10 @@ func (f finding) warning() doubt.Doubt {
 	return doubt.Doubt{Code: code, Message: message}
 }
 
+func (f finding) hasMaskedSigns(tables Tables) bool {
+	return f.role == schema.ComparatorRole && tables.MasksAlone(f.scan, f.column)
+}
+
 // maskedSigns is the doubt of a reader who sees numbers but not their signs. It holds whatever the rows are, since any
 // probe would let that reader ask which results are limits.
 func (f finding) maskedSigns() doubt.Doubt {

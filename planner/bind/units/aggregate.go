@@ -21,6 +21,8 @@ type group struct {
 	// have one unit together. Otherwise one for each is enough, as for MAX(value) / MIN(value) by patient.
 	pooled bool
 	shown  bool // the statement looks at a tally, and so knows which groups have several units
+
+	hasThreshold bool // one of its figures is compared with a number
 }
 
 // markPooled notes that some values are used apart from the groups that they come from.

@@ -141,6 +141,11 @@ func (r *rows) withThreshold(e, threshold expr.Expr) []mixture {
 		return nil
 	}
 
+	for _, o := range r.values(e) {
+		if o.group != nil {
+			o.group.hasThreshold = true
+		}
+	}
 	found := r.withNumber(e)
 	for i := range found {
 		if hasRole(origins, byTest) {

@@ -40,7 +40,18 @@ type mixture struct {
 }
 
 // hasThreshold tells a comparison with a number from an order, which also compares.
-func (m mixture) hasThreshold() bool { return m.verb == compared && m.at.within != nil }
+func (m mixture) hasThreshold() bool {
+	return m.verb == compared && m.at.within != nil || m.at.group != nil && m.at.group.hasThreshold
+}
+
+// anyHasThreshold reports whether the results of some mixtures are compared with a number, there or elsewhere.
+func (c *checker) anyHasThreshold(some []mixture) bool {
+	results := map[*results]bool{}
+	for _, m := range some {
+		results[m.of] = true
+	}
+	return slices.ContainsFunc(c.mixtures, func(m mixture) bool { return results[m.of] && m.hasThreshold() })
+}
 
 // A mixture is large, and costs mixtureSteps whenever it is settled. Pairs of values can be very many, so they also pay
 // for their memory.
@@ -189,8 +200,7 @@ func Check(
 				d.Figure = &doubt.Figure{Tally: func() logical.Node { return nil }, IsAnonymous: true}
 			} else if how != returned {
 				d.Figure = c.figure(n, m.of, alike)
-				c.budget.Charge(len(c.mixtures))
-				d.Figure.HasThreshold = slices.ContainsFunc(c.mixtures, mixture.hasThreshold)
+				d.Figure.HasThreshold = func() bool { return c.anyHasThreshold(alike()) }
 			}
 			d.Test = doubt.Deferred(func() doubt.Test { return c.test(n, alike()) })
 			doubts, isRaised[d.Message] = append(doubts, d), true

@@ -7,5 +7,5 @@
 //
 // A Scanner starts no goroutines and is not safe for concurrent use.
 //
-// Test it with: make test PKG=./ingest
+// Loads of whole files are tested in package ingest.
 package parquetscan

@@ -1,11 +1,11 @@
 package parquetscan
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
 	"math"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
@@ -31,6 +31,7 @@ type Scanner struct {
 	columns []schema.Column
 	readers []segment.ChunkReader
 	vectors []*batch.Vector
+	texts   []dictionaryTexts
 	group   int   // current row group
 	first   int64 // row within the group at which the vectors start
 	rows    int   // of the vectors
@@ -58,11 +59,12 @@ func Open(ctx context.Context, r io.ReaderAt, size int64) (*Scanner, error) {
 		columns: columns,
 		readers: make([]segment.ChunkReader, len(columns)),
 		vectors: make([]*batch.Vector, len(columns)),
+		texts:   make([]dictionaryTexts, len(columns)),
 		group:   -1,
 	}
 	s.f = f.WithPageRows(min(csvscan.MaxRecords, maxFields/max(1, len(columns))))
 	for i := range s.readers {
-		s.readers[i].FlatCodes = true // do not trust statistics
+		s.readers[i].NoStatistics, s.readers[i].NoCache, s.readers[i].NoRuns = true, true, true
 	}
 
 	for g := range s.f.RowGroups() {
@@ -137,6 +139,12 @@ func (s *Scanner) Next(c *csvscan.Chunk) error {
 		}
 	}
 
+	// Growing by append would copy a new chunk's buffers about five times.
+	const usualCellBytes = 16
+	fields := (s.rows - s.at) * len(s.columns)
+	c.Data = slices.Grow(c.Data, min(fields*usualCellBytes, maxDataBytes+maxDataBytes/8))
+	c.Fields, c.Records = slices.Grow(c.Fields, fields), slices.Grow(c.Records, s.rows-s.at)
+
 	for n := s.f.RowGroupRows(s.group); s.at < s.rows && len(c.Data) < maxDataBytes; s.at++ {
 		i := s.first + int64(s.at)
 		rec := csvscan.Record{
@@ -168,34 +176,6 @@ func prorate(bytes, i, n int64) int64 {
 	return bytes/n*i + bytes%n*i/n
 }
 
-// cell appends a value as text.
-func (s *Scanner) cell(c *csvscan.Chunk, v *batch.Vector, k int) {
-	from := len(c.Data)
-	if v.IsNull(s.at) {
-		c.Fields = append(c.Fields, csvscan.NewField(from, from, false))
-		return
-	}
-
-	switch t := s.columns[k].Type; {
-	case t.Class() == schema.ClassBytes:
-		c.Data = append(c.Data, v.Bytes(s.at)...)
-	case t.Kind == schema.Timestamp && s.wallClocks && s.f.Facts()[k].WallClock:
-		c.Data = bytes.TrimSuffix(v.Value(s.at).AppendText(c.Data), []byte("Z"))
-	case t.Kind == schema.Double:
-		c.Data = appendDouble(c.Data, v.Float64(s.at))
-	default:
-		c.Data = v.Value(s.at).AppendText(c.Data)
-	}
-	c.Fields = append(c.Fields, csvscan.NewField(from, len(c.Data), true)) // quoted, so that it is never NULL
-}
-
-func appendDouble(dst []byte, f float64) []byte {
-	if math.IsInf(f, 1) {
-		return append(dst, "Inf"...)
-	}
-	return schema.AppendDouble(dst, f)
-}
-
 // load decodes the next rows of every column.
 func (s *Scanner) load() error {
 	if err := s.ctx.Err(); err != nil {
@@ -213,6 +193,7 @@ func (s *Scanner) load() error {
 		s.start, s.bytes = s.extent(s.group)
 		for k := range s.readers {
 			s.readers[k].Reset(s.f, s.group, k)
+			s.texts[k].reset()
 		}
 	}
 

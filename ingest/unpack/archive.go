@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/klauspost/compress/flate"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
 
@@ -51,6 +52,7 @@ func (a *archive) readDirectory() error {
 	case err != nil:
 		return unsupported("a truncated or damaged ZIP archive or workbook", "send the complete file, in binary mode")
 	}
+	z.RegisterDecompressor(zip.Deflate, flate.NewReader)
 	z.RegisterDecompressor(bzip2Method, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 
 	a.files, a.budget = z.File, math.MaxInt64

@@ -17,8 +17,9 @@ import (
 // ChunkReader decodes the pages of one column, one row group after another. Its buffers are reused: a vector that Page
 // returns is valid until the next Page or Reset. It belongs to one goroutine.
 type ChunkReader struct {
-	// FlatCodes makes Page return flat values instead of dictionary codes, and read pages even where statistics show
-	// them to be constant. It is for tests and for files with untrusted statistics.
+	// NoStatistics makes Page read pages even where statistics show them to be constant. It is for untrusted files.
+	NoStatistics bool
+	// FlatCodes is NoStatistics, and also makes Page return flat values instead of dictionary codes. It is for tests.
 	FlatCodes bool
 	// NoCache bypasses the page cache.
 	NoCache bool
@@ -303,7 +304,7 @@ func (r *ChunkReader) loadPage(i int) error {
 // constantPage returns the page without I/O if statistics show that the chunk is constant, and nil otherwise.
 func (r *ChunkReader) constantPage(i int) *batch.Vector {
 	group := r.file.index.groups[r.group].rows
-	if r.FlatCodes || !r.chunk.isConstant(group) {
+	if r.NoStatistics || r.FlatCodes || !r.chunk.isConstant(group) {
 		return nil
 	}
 	n := int(min(int64(r.file.index.pageRows), group-int64(i)*int64(r.file.index.pageRows)))

@@ -40,6 +40,9 @@ func (n *columnCounts) add(c cell) {
 		n.numbers++
 		return
 	}
+	if strings.ContainsAny(c.text, ":/") || !strings.ContainsAny(c.text, "0123456789") { // far cheaper than the pattern
+		return
+	}
 	parts := textNumber.FindStringSubmatch(c.text)
 	if parts == nil {
 		return

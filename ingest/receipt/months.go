@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -28,20 +29,34 @@ func SumOfMonths(months []*Receipt) *Receipt {
 	}
 	sum := *main
 	sum.Cut, sum.Results = nil, nil
+	isNew := slices.ContainsFunc(months, func(r *Receipt) bool { return !r.Duplicate })
 	for _, r := range months {
+		results := r.Results
+		if results != nil && isNew && r.Duplicate && r.State != StateHeld {
+			results = results.sentAgain()
+		}
 		sum.Months = append(sum.Months, Month{
 			Period: r.Period, DeliveryID: r.DeliveryID, Accepted: r.Accepted, Rejected: r.Rejected, State: r.State,
-			Results: r.Results,
+			Results: results,
 		})
-		if r.Results != nil {
+		if results != nil {
 			sum.Results = cmp.Or(sum.Results, &Results{})
-			sum.Results.add(r.Results)
+			sum.Results.add(results)
 		}
 		if r != main {
 			sum.addMonth(r)
 		}
 	}
 	return &sum
+}
+
+// sentAgain returns what a month does when it comes a second time. Its stored receipt tells of the first.
+func (r *Results) sentAgain() *Results {
+	again := *r
+	again.Counts = supersede.Counts{
+		Unchanged: r.New + r.Unchanged + r.Amended + r.Withdrawn, Outdated: r.Outdated, Repeated: r.Repeated,
+	}
+	return &again
 }
 
 func (r *Results) add(later *Results) {

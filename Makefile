@@ -140,7 +140,7 @@ endif
 .PHONY: test-medium stress
 test-medium race-packages: SIZE = medium
 test-medium: ## the tests that the last whole make test ran at their small size, at their medium one
-	@$(TESTRUN) -small-in .tools/test/test.json -make 'make test $(AS_GIVEN)' -- $(SELECTED)
+	@$(TESTRUN) -small-in .tools/test/test.json -make 'make test $(AS_GIVEN)' -- $(SELECTED) $(call LEAVEOUT,medium)
 
 COUNT ?= 5
 BUSY  ?= $(shell getconf _NPROCESSORS_ONLN)
@@ -169,7 +169,8 @@ mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client
 
 # By commit: 0.1 is dd5cbab, 0.2 is 4f39800, 0.3 is c01a61c, 0.4 is e1ae121c, 0.5 is 4329467d, and 0.6 is 2e20d272.
-RELEASES ?= c01a61c 4329467d 2e20d272
+# Each takes minutes to compile, because its dependencies are older. So BRIEF=1 leaves out the tests that need one.
+RELEASES ?= $(if $(BRIEF),,c01a61c 4329467d 2e20d272)
 releases: $(RELEASES:%=.tools/releases/%/assay)
 
 # Built like the tests, so that the Go cache has most dependencies. A recording of its data may need a failpoint.
@@ -259,7 +260,7 @@ $(CONSOLE): http/ui/package-lock.json
 
 # Packages that share memory between goroutines. This excludes packages whose tests start no goroutines.
 RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq . "sync") (eq . "sync/atomic") (eq . "golang.org/x/sync/errgroup")}}{{$$p}}{{"\n"}}{{end}}{{end}}' ./... | sort -u | grep -v -e /cmd/ -e /bench/datagen -e /bench/engine -e /kernel/aggregate -e /ingest/convert -e /storage/expr) ./planner/operator/pipeline
-# With BRIEF=1, only those whose subject is concurrency. The clusters of race-servers reach most of the others.
+# With BRIEF=1, only those whose subject is concurrency, and no clusters of processes.
 BRIEFRACE = ingest/inbox node/gossip node/mirror node/peer node/repair planner/admission planner/operator/pipeline \
 	planner/resultcache planner/scatter raft/catalog raft/consensus raft/groupcommit storage storage/rangecache
 
@@ -271,7 +272,7 @@ RACECLUSTERS = ^Test(MySQL|MySQLQueryNode|ClusterSurvivesItsLeader|ClusterSignIn
 .PHONY: race-packages race-servers
 race: ## the race detector on concurrent packages, the MySQL server and clusters of processes
 	@rm -rf $(RACELOGS) && mkdir -p $(RACELOGS)
-	@GORACE='log_path=$(RACELOGS)/report atexit_sleep_ms=0' $(SUBMAKE) race-servers race-packages; status=$$?; \
+	@GORACE='log_path=$(RACELOGS)/report atexit_sleep_ms=0' $(SUBMAKE) $(if $(BRIEF),,race-servers) race-packages; status=$$?; \
 	if [ -n "$$(ls $(RACELOGS))" ]; then cat $(RACELOGS)/*; exit 1; fi; exit $$status
 
 race-servers:

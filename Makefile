@@ -169,7 +169,7 @@ mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client
 
 # By commit: 0.1 is dd5cbab, 0.2 is 4f39800, 0.3 is c01a61c, 0.4 is e1ae121c, 0.5 is 4329467d, and 0.6 is 2e20d272.
-# Each takes minutes to compile, because its dependencies are older. So BRIEF=1 leaves out the tests that need one.
+# Each takes minutes to compile, so BRIEF=1 leaves out the tests that need one.
 RELEASES ?= $(if $(BRIEF),,c01a61c 4329467d 2e20d272)
 releases: $(RELEASES:%=.tools/releases/%/assay)
 

@@ -3,6 +3,7 @@ package receipt
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/supersede"
@@ -28,7 +29,7 @@ func SumOfMonths(months []*Receipt) *Receipt {
 		main = months[i]
 	}
 	sum := *main
-	sum.Cut, sum.Results = nil, nil
+	sum.Cut, sum.Results, sum.Columns = nil, nil, slices.Clone(main.Columns)
 	isNew := slices.ContainsFunc(months, func(r *Receipt) bool { return !r.Duplicate })
 	for _, r := range months {
 		results := r.Results
@@ -68,6 +69,21 @@ func (r *Results) add(later *Results) {
 	r.Periods = append([]string{}, r.Periods...)
 }
 
+// addMonth adds the NULLs of another month, and widens the range to its numbers.
+func (c *Column) addMonth(o Column) {
+	number := func(text string) float64 {
+		x, _ := strconv.ParseFloat(text, 64) // a receipt has printed it
+		return x
+	}
+	c.Nulls += o.Nulls
+	if o.Min != "" && (c.Min == "" || number(o.Min) < number(c.Min)) {
+		c.Min = o.Min
+	}
+	if o.Max != "" && (c.Max == "" || number(o.Max) > number(c.Max)) {
+		c.Max = o.Max
+	}
+}
+
 func (r *Receipt) addMonth(o *Receipt) {
 	r.RecordsIn += o.RecordsIn
 	r.WideLines += o.WideLines
@@ -84,6 +100,11 @@ func (r *Receipt) addMonth(o *Receipt) {
 		r.Ledger.Skipped -= o.Ledger.Accepted + o.Ledger.Rejected
 	}
 
+	for i, c := range r.Columns {
+		if at := slices.IndexFunc(o.Columns, func(other Column) bool { return other.Name == c.Name }); at >= 0 {
+			r.Columns[i].addMonth(o.Columns[at])
+		}
+	}
 	r.Segments = append(r.Segments, o.Segments...)
 	r.Findings = slices.Concat(r.Findings, o.Findings)
 	r.Losses = append(r.Losses, o.Losses...)

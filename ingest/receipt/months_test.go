@@ -23,3 +23,16 @@ func TestAMonthThatCameBeforeHasNoNewResults(t *testing.T) {
 	february.Duplicate = true // the receipt is then that of the first time, as for any duplicate
 	expect(supersede.Counts{New: 4, Unchanged: 3, Amended: 2, Repeated: 1})
 }
+
+func TestColumnsDescribeAllMonths(t *testing.T) {
+	month := func(nulls int64, least, greatest string) *receipt.Receipt {
+		return &receipt.Receipt{Columns: []receipt.Column{{Name: "value", Nulls: nulls, Min: least, Max: greatest}}}
+	}
+	months := []*receipt.Receipt{month(1, "9.5", "1000.0"), month(4, "", ""), month(2, "126.0", "180.0")}
+	if c := receipt.SumOfMonths(months).Columns[0]; c.Nulls != 7 || c.Min != "9.5" || c.Max != "1000.0" {
+		t.Errorf("got %+v", c)
+	}
+	if c := months[2].Columns[0]; c.Nulls != 2 {
+		t.Errorf("the latest month's own receipt has changed to %+v", c)
+	}
+}

@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // A source without result numbers delivers to a table with a key all the same. Each row gets a random key,
@@ -119,7 +120,7 @@ func (g *keyGenerator) fill(r *convert.Result) {
 		keys.Bytes(key)
 	}
 	r.Batch.Cols[g.column] = keys.Finish()
-	r.Hashes[g.column], r.Nulls[g.column] = convert.Hash(r.Batch.Cols[g.column])
+	r.Hashes[g.column], r.Nulls[g.column] = segment.Hash(r.Batch.Cols[g.column])
 }
 
 // hasGeneratedKeys reports whether the file of a receipt had no key column.

@@ -1,7 +1,6 @@
 package ingest_test
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -11,15 +10,11 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/batch"
 )
 
 func (r *rig) deleteRowsOf(of *ingest.Receipt) {
 	table, _ := r.log.Snapshot().Table(of.Table)
 	part := rewrite.AlteredPart{Delivery: of.DeliveryID, Gone: of.Accepted}
-	part.Open = func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
-		return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
-	}
 	must(r.loader.Rewriter().Change(r.t.Context(), &rewrite.Alteration{
 		Table: table, Kind: "delete", Parts: []rewrite.AlteredPart{part},
 	}))

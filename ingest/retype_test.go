@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/batch"
 )
 
 func (r *rig) retype(query string) (*rewrite.Retyped, error) {
@@ -97,9 +96,6 @@ func TestRetypeKeepsRowsDeleted(t *testing.T) {
 	r := newRig(t, 0)
 	table := r.create("t", []string{"k VARCHAR", "n INT"}, nil, nil)
 	part := rewrite.AlteredPart{Delivery: r.mustSend("t", file, "source=A").DeliveryID, Gone: 2}
-	part.Open = func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
-		return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
-	}
 	must(r.loader.Rewriter().Change(t.Context(), &rewrite.Alteration{
 		Table: table, Kind: "delete", Parts: []rewrite.AlteredPart{part},
 	}))

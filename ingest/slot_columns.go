@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // slotColumn is a column that a load fills with its source or period.
@@ -117,6 +118,6 @@ func (values constants) fill(r *convert.Result) {
 		var copier extsort.Copier // produces an encoding that the sort accepts
 		column := copier.Batch(&batch.Batch{Len: r.Batch.Len, Cols: []*batch.Vector{batch.NewConst(v, r.Batch.Len)}})
 		r.Batch.Cols[i] = column.Cols[0]
-		r.Hashes[i], r.Nulls[i] = convert.Hash(column.Cols[0])
+		r.Hashes[i], r.Nulls[i] = segment.Hash(column.Cols[0])
 	}
 }

@@ -52,7 +52,7 @@ func (w writer) Changed(s *planner.Statement) (*catalog.Change, error) {
 
 func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Change, error) {
 	out := &rewrite.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: rewrite.Statement(a.Statement)}
-	out.Query, out.SetsSubject = a.Query, a.SetsSubject
+	out.Query, out.Sets, out.SetsSubject = a.Query, a.Sets, a.SetsSubject
 	out.Snapshot, out.ChangesKeys = a.Snapshot, a.ChangesKeys
 	out.Renumbering, out.MixUp = a.Renumbering, a.MixUp
 	for _, p := range a.Parts {

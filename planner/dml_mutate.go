@@ -2,7 +2,6 @@ package planner
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/portion"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
@@ -23,10 +21,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// DELETE and UPDATE run as queries on the statement's snapshot. The first counts the matching rows per segment. The
-// segments with a match are then rewritten from further queries. For UPDATE t SET x = 0 WHERE c, that is:
+// DELETE and UPDATE run as queries on the statement's snapshot. The first counts the matching rows per segment.
+// Further queries find those rows again, and the segments are patched with them. For UPDATE t SET x = 0 WHERE c:
 //
-//	SELECT CASE WHEN c IS TRUE THEN 0 ELSE x END, ... FROM t WHERE <these segments of one delivery>
+//	SELECT 0 AS x, ..., _segment, <position> FROM t WHERE <some segments of one delivery> AND c
 
 // mutation is one DELETE or UPDATE in progress.
 type mutation struct {
@@ -124,7 +122,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 
 	out := &Alteration{
 		Table: m.next, Kind: m.kind, Statement: info, Snapshot: d.exec.snap, SetsSubject: m.setsSubject(),
-		ChangesKeys: m.changesKeys(),
+		ChangesKeys: m.changesKeys(), Sets: m.setColumns(),
 	}
 	if out.SetsSubject {
 		out.Renumbering = m.renumbering
@@ -351,50 +349,6 @@ func (m *mutation) columnRef(name string) *sqlparse.Column {
 	return &sqlparse.Column{Pos: m.name.Pos, Table: cmp.Or(m.name.Alias, m.name.Name), Name: name, Carried: true}
 }
 
-// opener returns the AlteredPart.Open function for a delivery.
-func (m *mutation) opener(target affectedDelivery) func(context.Context) (store.Rows, func() error, error) {
-	return func(context.Context) (store.Rows, func() error, error) {
-		if d, ok := m.exec.snap.Delivery(target.id); ok && m.kind == "delete" && d.Rows == target.rows {
-			return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
-		}
-
-		b := m.exec.executingBinder()
-		b.MayHold = nil // the statement was warned once already
-		tree, err := m.bindRewrite(b, m.hasID(schema.VirtualDelivery, target.id))
-		if err != nil {
-			return nil, nil, err
-		}
-
-		rows, _, err := m.dml.openRows(b, tree)
-		if err != nil {
-			return nil, nil, err
-		}
-		return rows.next, rows.close, nil
-	}
-}
-
-// planPiece implements pieces.Query.Plan.
-func (m *mutation) planPiece(part pieces.Selection) ([]byte, error) {
-	where := m.hasID(schema.VirtualDelivery, part.Delivery)
-	if len(part.Segments) > 0 {
-		in := &sqlparse.In{Pos: m.name.Pos, Operand: m.columnRef(schema.VirtualSegment)}
-		for _, id := range part.Segments {
-			in.List = append(in.List, m.idLiteral(id))
-		}
-		where = &sqlparse.Logic{Pos: m.name.Pos, Operands: []sqlparse.Expr{where, in}}
-	}
-
-	b := m.exec.executingBinder()
-	b.MayHold = nil // the statement was warned once already
-	tree, err := m.bindRewrite(b, where)
-	if err != nil {
-		return nil, err
-	}
-	m.exec.warn(b.Warnings)
-	plan, err := m.exec.encodePiece(b, tree, portion.Portion{Strict: true})
-	return plan, cmp.Or(err, m.exec.strictError())
-}
-
 // setsSubject reports whether the statement assigns to a column that says whom a row is about.
 func (m *mutation) setsSubject() bool {
 	for column := range m.values {
@@ -406,56 +360,6 @@ func (m *mutation) setsSubject() bool {
 		}
 	}
 	return false
-}
-
-func (m *mutation) hasID(column string, id schema.ID) sqlparse.Expr {
-	args := []sqlparse.Expr{m.columnRef(column), m.idLiteral(id)}
-	return &sqlparse.Call{Pos: m.name.Pos, Name: "=", Operator: true, Args: args}
-}
-
-func (m *mutation) idLiteral(id schema.ID) sqlparse.Expr {
-	return &sqlparse.Literal{Pos: m.name.Pos, Kind: sqlparse.StringLiteral, Text: id.String()}
-}
-
-// bindRewrite plans what becomes of the rows that pass part, or of all rows if that is nil.
-func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node, error) {
-	tree, err := m.bindRows(b, part, m.traced.CarriesPatients())
-	if err != nil || m.traced == nil {
-		return tree, err
-	}
-	return m.storing().StoreUpdate(m.traced, m.next, tree)
-}
-
-// bindRows is bindRewrite before any patients are carried. withMatch adds a last column for the WHERE condition.
-func (m *mutation) bindRows(b *bind.Binder, part sqlparse.Expr, withMatch bool) (logical.Node, error) {
-	p := m.name.Pos
-	from := m.name
-	from.WithLines = !m.isTemporary && m.next.KeepsLines()
-	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&from}, Where: part}
-	if m.kind == "delete" {
-		q.Where = &sqlparse.Not{Pos: p, Operand: m.matchExpr()}
-		if part != nil {
-			q.Where = &sqlparse.Logic{Pos: p, Operands: []sqlparse.Expr{part, q.Where}}
-		}
-	}
-	for i, c := range m.next.Columns {
-		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.newValue(i), Alias: c.Name})
-	}
-	onto := *store.WithoutTraits(m.next)
-	if from.WithLines {
-		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.columnRef(bind.LineColumn)})
-		onto.Columns = append(slices.Clip(onto.Columns), schema.LineColumn())
-	}
-	if withMatch {
-		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.matchExpr()})
-		onto.Columns = append(slices.Clip(onto.Columns), schema.Column{Name: "matches", Type: schema.TypeBoolean})
-	}
-
-	tree, err := b.Bind(q)
-	if err != nil {
-		return nil, err
-	}
-	return b.ProjectOntoTable(tree, &onto, logical.Ordinals(0, len(onto.Columns)), p)
 }
 
 // matchExpr returns the WHERE condition with NULL mapped to false.

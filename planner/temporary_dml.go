@@ -112,7 +112,7 @@ func (h *temporaryHandler) mutate(t *temporaryTable, m *mutation) (*Result, erro
 
 	b := h.exec.executingBinder()
 	b.MayHold = nil // copying a column does not use its values
-	tree, err := m.bindRewrite(b, nil)
+	tree, err := m.bindRemaining(b)
 	if err != nil {
 		return nil, err
 	}

@@ -75,6 +75,7 @@ type Alteration struct {
 	Table       *schema.Table
 	Kind        string // "delete" or "update"
 	Rows        int64  // deleted or updated
+	Sets        []int  // the ordinals of the columns that an UPDATE may change
 	Parts       []AlteredPart
 	Query       *pieces.Query // instead of AlteredPart.Open, unless it is nil
 	SetsSubject bool
@@ -87,12 +88,13 @@ type Alteration struct {
 	Statement
 }
 
-// AlteredPart is the new content of one delivery.
+// AlteredPart is the change to one delivery.
 type AlteredPart struct {
 	Delivery schema.ID
 	Gone     int64              // number of rows deleted
 	Hits     map[schema.ID]bool // the segments with matching rows
 
-	// Open streams the delivery's new rows, in any order, with the table's columns.
+	// Open streams the matching rows, in any order. Each ends with its segment and its position. For an UPDATE, it
+	// begins with the table's columns as they become.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
 }

@@ -12,6 +12,10 @@ func (s *draftSegment) countDeliveryRows(deliveries *batch.Vector) {
 	if s.parts == nil {
 		s.parts = map[string]int64{}
 	}
+	if deliveries.Enc == batch.Const {
+		s.parts[string(deliveries.Bytes(0))] += int64(deliveries.Len)
+		return
+	}
 	if deliveries.Enc != batch.Dict {
 		for i := range deliveries.Len {
 			s.parts[string(deliveries.Bytes(i))]++

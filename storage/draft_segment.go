@@ -5,14 +5,15 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/zeebo/xxh3"
+	"golang.org/x/sync/errgroup"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/panics"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
-	"github.com/zeebo/xxh3"
-	"golang.org/x/sync/errgroup"
 )
 
 // draftSegment is one segment file being written, then read back.
@@ -25,6 +26,10 @@ type draftSegment struct {
 	sum      xxh3.Uint128     // set by close
 	verified chan struct{}    // closed once readBack has completed info
 	parts    map[string]int64 // rows per delivery, if the batches have a delivery column
+
+	// These are set for a patch.
+	expected *segment.Expected
+	original *segment.Info // if it has all rows of one segment, whose statistics are at hand
 }
 
 func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
@@ -71,6 +76,9 @@ func (s *draftSegment) close() (err error) {
 	if s.info, err = s.writer.Close(); err != nil {
 		s.out.abandon()
 		return err
+	}
+	if s.original != nil {
+		s.expected.Inherit(s.draft.table, s.original)
 	}
 	s.sum, s.writer = s.writer.Checksum(), nil
 	return nil
@@ -137,14 +145,14 @@ func (s *draftSegment) readBack(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		return s.info.ReadBack(ctx, file, s.draft.store.parallelism())
+		return s.info.ReadBack(ctx, file, s.draft.store.parallelism(), s.expected)
 	}))
 	return group.Wait()
 }
 
 // trimStats frees the data that only the statistics file needs, since an upload may produce thousands of segments.
 func (s *draftSegment) trimStats() {
-	s.info.RowGroups = nil
+	s.info.RowGroups, s.original = nil, nil
 	for i := range s.info.Columns {
 		s.info.Columns[i].Distinct = segment.Sketch{}
 	}
@@ -154,9 +162,14 @@ func (s *draftSegment) trimStats() {
 func (s *draftSegment) addTo(r *Sealed) {
 	r.Rows += s.info.Rows
 	r.Bytes += s.info.Bytes
+	if s.expected != nil {
+		r.Patched += s.info.Rows
+	}
 	for i, c := range s.info.Columns {
-		r.Hashes[i].Add(c.Hash)
-		r.Nulls[i] += c.Nulls
 		r.ColumnBytes[c.Column] += c.Bytes
+		if s.expected == nil {
+			r.Hashes[i].Add(c.Hash)
+			r.Nulls[i] += c.Nulls
+		}
 	}
 }

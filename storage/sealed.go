@@ -18,6 +18,7 @@ type Sealed struct {
 	Hashes      []schema.ColumnHash // per table column, computed from the values read back from disk
 	Nulls       []int64             // per table column
 	Rows        int64
+	Patched     int64            // those of Rows that Draft.Patch has verified, and that Hashes and Nulls leave out
 	Bytes       int64            // total size of the segments
 	ColumnBytes map[uint32]int64 // stored bytes by column id
 }

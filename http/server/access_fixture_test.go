@@ -1,7 +1,6 @@
 package server_test
 
 import (
-	"context"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -14,7 +13,6 @@ import (
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -164,14 +162,11 @@ func (c *consortium) watch(source, csv, state string) (name string) {
 func (c *consortium) erase(delivery, statement string) (change string) {
 	id, _ := schema.ParseID(delivery)
 	table, _ := c.parts.Catalog.Snapshot().Table("labs")
-	open := func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
-		return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
-	}
 
 	ctx := access.WithPrincipal(c.t.Context(), access.Unrestricted("test"))
 	done, err := c.parts.Loader.(*ingest.Loader).Rewriter().Change(ctx, &rewrite.Alteration{
 		Table: table, Kind: "delete", Rows: 1, Statement: rewrite.Statement{Text: statement},
-		Parts: []rewrite.AlteredPart{{Delivery: id, Gone: 1, Open: open}},
+		Parts: []rewrite.AlteredPart{{Delivery: id, Gone: 1}},
 	})
 	if err != nil {
 		c.t.Fatal(err)

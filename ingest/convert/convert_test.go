@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 var (
@@ -338,7 +339,7 @@ func TestHashesDoNotDependOnEncoding(t *testing.T) {
 	if v.Enc != batch.Dict {
 		t.Fatal("few values are not coded")
 	}
-	sum, nulls := convert.Hash(v.Flatten())
+	sum, nulls := segment.Hash(v.Flatten())
 	if sum != r.Hashes[0] || nulls != r.Nulls[0] || nulls != 100 {
 		t.Fatal("hashes differ")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 	"github.com/assaydb/assay/storage/subject"
 )
 
@@ -138,7 +139,7 @@ func (s *Screen) isListed(columns []*batch.Vector, senders *batch.Vector, row in
 func (s *Screen) Converted(r *convert.Result) (removed int64) {
 	if r.Batch, removed = s.remove(r.Batch); removed > 0 {
 		for i, v := range r.Batch.Cols {
-			r.Hashes[i], r.Nulls[i] = convert.Hash(v)
+			r.Hashes[i], r.Nulls[i] = segment.Hash(v)
 		}
 	}
 	return removed

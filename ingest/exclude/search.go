@@ -41,22 +41,9 @@ func (h *Hits) Search(
 	}
 
 	s := New(list, t, "")
-	ids := []uint32{schema.VirtualDeliveryID, schema.VirtualSourceID}
-	for _, i := range s.columns {
-		ids = append(ids, t.Columns[i].ID)
-	}
-	if id := t.Subject.SourceColumn; id != 0 {
-		ids = append(ids, id)
-	}
-	for _, id := range s.carriedColumns() {
-		if !slices.Contains(ids, id) {
-			ids = append(ids, id)
-		}
-	}
-
 	var failure error
-	err := stored.Rows{Store: store}.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
-		failure = cmp.Or(failure, h.add(s, ids, b))
+	err := s.readIdentifiers(ctx, store, seg, schema.VirtualDeliveryID, func(b *batch.Batch, columns []*batch.Vector) {
+		failure = cmp.Or(failure, h.add(s, b, columns))
 	})
 	h.Positions = slices.AppendSeq(h.Positions, maps.Keys(s.Positions))
 	if err = cmp.Or(err, failure); err != nil {
@@ -65,14 +52,8 @@ func (h *Hits) Search(
 	return nil
 }
 
-// add counts the rows of a batch that has the columns with some IDs.
-func (h *Hits) add(s *Screen, ids []uint32, b *batch.Batch) error {
-	columns := make([]*batch.Vector, len(s.table.Columns))
-	for i, id := range ids {
-		if at := s.table.ColumnByID(id); at >= 0 {
-			columns[at] = b.Cols[i]
-		}
-	}
+// add counts the rows of a batch from Screen.readIdentifiers.
+func (h *Hits) add(s *Screen, b *batch.Batch, columns []*batch.Vector) error {
 	var sources *batch.Vector
 	if id := s.table.Subject.SourceColumn; id != 0 {
 		sources = columns[s.table.ColumnByID(id)]

@@ -2,33 +2,60 @@ package exclude
 
 import (
 	"context"
+	"slices"
 
+	"github.com/RoaringBitmap/roaring/v2"
+
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/erasure"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// FromStored returns the rows of a segment without the listed people, and adds the number of theirs to *removed. The
-// batches have the table's columns, _delivery and _source. It drops the last.
-func FromStored(list *erasure.List, t *schema.Table, rows storage.Stream, removed *int64) storage.Stream {
-	s := New(list, t, "")
-	return func(ctx context.Context) (*batch.Batch, error) {
-		b, err := rows(ctx)
-		if b == nil || err != nil {
-			return nil, err
-		}
-		b = b.Compact()
-		rest := &batch.Batch{Len: b.Len, Cols: b.Cols[:len(b.Cols)-1], Sel: make([]int32, 0, b.Len)}
+// Listed returns the positions of the rows of a segment that belong to the people on a list, which may be nil.
+func Listed(
+	ctx context.Context, store stored.Scanner, list *erasure.List, t *schema.Table, seg schema.Segment,
+) (*roaring.Bitmap, error) {
+	s, listed := New(list, t, ""), roaring.New()
+	if s == nil {
+		return listed, nil
+	}
+	add := func(b *batch.Batch, columns []*batch.Vector) {
 		for row := range b.Len {
-			if s == nil || !s.isListed(b.Cols, b.Cols[len(b.Cols)-1], row) {
-				rest.Sel = append(rest.Sel, int32(row))
+			if s.isListed(columns, b.Cols[1], row) {
+				listed.Add(uint32(b.Cols[0].Int64(row)))
 			}
 		}
-		*removed += int64(b.Len - len(rest.Sel))
-		return rest, nil
 	}
+	return listed, s.readIdentifiers(ctx, store, seg, schema.RowPositionID, add)
+}
+
+// readIdentifiers reads the columns of a segment that say whom its rows are about. Each batch begins with a virtual
+// column, _source and the subject. consume also gets them by their ordinals in the table.
+func (s *Screen) readIdentifiers(
+	ctx context.Context, store stored.Scanner, seg schema.Segment, virtual uint32,
+	consume func(b *batch.Batch, columns []*batch.Vector),
+) error {
+	t, ids := s.table, []uint32{virtual, schema.VirtualSourceID}
+	for _, i := range s.columns {
+		ids = append(ids, t.Columns[i].ID)
+	}
+	for _, id := range append(s.carriedColumns(), t.Subject.SourceColumn) {
+		if id != 0 && !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+	}
+
+	columns := make([]*batch.Vector, len(t.Columns))
+	return stored.Rows{Store: store}.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
+		for i, id := range ids {
+			if at := t.ColumnByID(id); at >= 0 {
+				columns[at] = b.Cols[i]
+			}
+		}
+		consume(b, columns)
+	})
 }
 
 // RulesOut reports whether a segment's filter of subjects shows that Hits.Search would find nothing.

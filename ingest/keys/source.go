@@ -22,6 +22,7 @@ type sourceTask struct {
 	Edits       []Edit `json:"edits,omitempty"`        // of a statement; without any, all rows are ranked anew
 	Updates     bool   `json:"updates,omitempty"`      // the statement is an UPDATE
 	SetsKeys    bool   `json:"sets_keys,omitempty"`    // of a key column; Edits then covers foreign deliveries too
+	Sets        []int  `json:"sets,omitempty"`         // see Statement.Sets; nil if any column may have changed
 	AllowReused bool   `json:"allow_reused,omitempty"` // a key may name several patients
 
 	// These do not travel between nodes.

@@ -79,8 +79,12 @@ func (rd Reader) measureRows(
 	ctx context.Context, t *schema.Table, seg schema.Segment, totals *sink.Totals,
 ) ([]schema.Bound, error) {
 	bounds := EmptyBounds(t)
+	var columns []uint32
+	for _, c := range t.Columns {
+		columns = append(columns, c.ID)
+	}
 	reader := stored.Rows{Store: rd.Store}
-	return bounds, reader.Stream(ctx, t, []schema.Segment{seg}, func(rows storage.Stream) error {
+	return bounds, reader.Stream(ctx, t, columns, []schema.Segment{seg}, func(rows storage.Stream) error {
 		for rows = totals.Track(rows); ; {
 			b, err := rows(ctx)
 			if b == nil {

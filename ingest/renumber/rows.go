@@ -157,6 +157,7 @@ func (f *Finder) eachRow(
 	ids = slices.Compact(ids)
 
 	for _, seg := range segments {
+		shelf := seg.Shelf()
 		err := f.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
 			who := vectorsOf(b, ids, patient)
 			var p Patient
@@ -172,7 +173,7 @@ func (f *Finder) eachRow(
 					}
 				}
 
-				r := row{Patient: p, shelf: seg.Shelf(), writer: seg.Delivery, key: keyAt(key, byID, i)}
+				r := row{Patient: p, shelf: shelf, writer: seg.Delivery, key: keyAt(key, byID, i)}
 				r.position = byID[schema.RowPositionID].Int64(i)
 				if whole {
 					r.hashCells(t, patient, inKey, byID, i)

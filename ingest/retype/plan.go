@@ -21,7 +21,7 @@ type Plan struct {
 	Choice Choice
 	// AllowCodes lets 01067 become the number 1067.
 	AllowCodes bool
-	// Segments have the rows that Examine and Rewrite read; see catalog.Snapshot.RowsOf.
+	// Segments have the rows that Examine and Patch read; see catalog.Snapshot.RowsOf.
 	Segments []schema.Segment
 	// FirstID is the least ID of a new column.
 	FirstID uint32

@@ -14,26 +14,34 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// eachChunk calls fn with the rebuilt cells of one delivery.
-func (p *Plan) eachChunk(ctx context.Context, fn func(*csvscan.Chunk)) error {
-	columns := slices.DeleteFunc([]int{p.column, p.comparator, p.text}, func(i int) bool { return i < 0 })
-	var ids []uint32
-	for _, i := range columns {
+// inputs returns the ordinals of the column and of the companions that it has.
+func (p *Plan) inputs() []int {
+	return slices.DeleteFunc([]int{p.column, p.comparator, p.text}, func(i int) bool { return i < 0 })
+}
+
+func (p *Plan) inputIDs() (ids []uint32) {
+	for _, i := range p.inputs() {
 		ids = append(ids, p.old.Columns[i].ID)
 	}
+	return ids
+}
 
-	vectors, first := make([]*batch.Vector, len(p.old.Columns)), int64(1)
-	return p.rows.Read(ctx, p.old, ids, p.Segments, func(b *batch.Batch) {
-		for k, i := range columns {
-			vectors[i] = b.Cols[k]
-		}
-		fn(p.cells(vectors, first, p.zone))
+// eachChunk calls fn with the rebuilt cells of one delivery.
+func (p *Plan) eachChunk(ctx context.Context, fn func(*csvscan.Chunk)) error {
+	first := int64(1)
+	return p.rows.Read(ctx, p.old, p.inputIDs(), p.Segments, func(b *batch.Batch) {
+		fn(p.cells(b, first))
 		first += int64(b.Len)
 	})
 }
 
-// cells rebuilds a batch's cells as one-field records, numbered from first. The chunk is valid until the next call.
-func (p *Plan) cells(vectors []*batch.Vector, first int64, zone *time.Location) *csvscan.Chunk {
+// cells rebuilds the cells of a batch that begins with the inputs as one-field records, numbered from first. The chunk
+// is valid until the next call.
+func (p *Plan) cells(b *batch.Batch, first int64) *csvscan.Chunk {
+	vectors := make([]*batch.Vector, len(p.old.Columns))
+	for k, i := range p.inputs() {
+		vectors[i] = b.Cols[k]
+	}
 	ch, values := &p.chunk, vectors[p.column]
 	*ch = csvscan.Chunk{Data: ch.Data[:0], Fields: ch.Fields[:0], Records: ch.Records[:0], High: true}
 	appendCompanion := func(column, row int) {
@@ -42,19 +50,34 @@ func (p *Plan) cells(vectors []*batch.Vector, first int64, zone *time.Location) 
 		}
 	}
 
+	// A value without a sign is printed once, and its other rows point to the same text.
+	var printed [][2]int // by code
+	if values.Enc == batch.Const && !values.AllNull() {
+		values = values.ConstAsDict()
+	}
+	if values.Enc == batch.Dict && values.Dict.Values.Len <= 4*values.Len {
+		printed = make([][2]int, values.Dict.Values.Len)
+	}
+
 	p.chunkTexts = 0
 	for row := range values.Len {
 		start := len(ch.Data)
-		if values.IsNull(row) {
-			if appendCompanion(p.text, row); len(ch.Data) > start {
+		end := start
+		switch hasSign := p.comparator >= 0 && !vectors[p.comparator].IsNull(row); {
+		case values.IsNull(row):
+			appendCompanion(p.text, row)
+			if end = len(ch.Data); end > start {
 				p.chunkTexts++
 			}
-		} else {
+		case printed != nil && !hasSign && printed[values.Codes[row]][1] > 0:
+			start, end = printed[values.Codes[row]][0], printed[values.Codes[row]][1]
+		default:
 			appendCompanion(p.comparator, row)
-			ch.Data = p.appendValue(ch.Data, values.Value(row), zone)
+			ch.Data = p.appendValue(ch.Data, values.Value(row), p.zone)
+			if end = len(ch.Data); printed != nil && !hasSign {
+				printed[values.Codes[row]] = [2]int{start, end}
+			}
 		}
-
-		end := len(ch.Data)
 		emptyString := start == end && !values.IsNull(row)
 		ch.Fields = append(ch.Fields, csvscan.NewField(start, end, emptyString))
 		ch.Records = append(ch.Records, csvscan.Record{
@@ -100,40 +123,43 @@ func startOfDay(day time.Time, zone *time.Location) time.Time {
 	return start
 }
 
-// Rewrite passes an examined delivery's rows to write, with the columns of def, a result of Table.
-func (p *Plan) Rewrite(
-	ctx context.Context, delivery schema.ID, def *schema.Table, write func(storage.Stream) error,
+// Patch passes a patch to write that gives the rows of an examined delivery the columns of def, a result of Table.
+func (p *Plan) Patch(
+	ctx context.Context, delivery schema.ID, def *schema.Table, write func(context.Context, *storage.Patch) error,
 ) error {
-	converter := convert.NewConverter(p.conversion, nil, nil)
-	outputs := p.outputNames()
-	var lines []uint32
-	if def.KeepsLines() {
-		lines = append(lines, schema.RowLineID)
+	patch := &storage.Patch{}
+	for _, seg := range p.Segments {
+		patch.Copies = append(patch.Copies, storage.Copy{Segment: seg, Partition: seg.Partition})
+	}
+	var outputs []int // of the converter, for each new column
+	for i, c := range def.Columns {
+		if p.old.ColumnByID(c.ID) < 0 {
+			patch.Columns, outputs = append(patch.Columns, i), append(outputs, slices.Index(p.outputNames(), c.Name))
+		}
 	}
 
-	return p.rows.Stream(ctx, p.old, p.Segments, func(next storage.Stream) error {
-		return write(func(ctx context.Context) (*batch.Batch, error) {
+	converter := convert.NewConverter(p.conversion, nil, nil)
+	columns := append(p.inputIDs(), schema.RowPositionID)
+	return p.rows.Stream(ctx, p.old, columns, p.Segments, func(next storage.Stream) error {
+		patch.Cells = func(ctx context.Context) (*batch.Batch, error) {
 			b, err := next(ctx)
 			if b == nil || err != nil {
 				return nil, err
 			}
-
 			b = b.Compact()
-			converted := converter.Convert(p.cells(b.Cols, 1, p.zone), nil).Batch
+			converted := converter.Convert(p.cells(b, 1), nil).Batch
 			if converted.Len != b.Len {
 				return nil, fmt.Errorf("BUG: delivery %s converts differently than when it was examined", delivery)
 			}
 
-			out := &batch.Batch{Len: b.Len}
-			for _, c := range def.Columns {
-				if i := p.old.ColumnByID(c.ID); i >= 0 {
-					out.Cols = append(out.Cols, b.Cols[i])
-				} else {
-					out.Cols = append(out.Cols, converted.Cols[slices.Index(outputs, c.Name)])
-				}
+			cells := &batch.Batch{Len: b.Len}
+			for _, at := range outputs {
+				cells.Cols = append(cells.Cols, converted.Cols[at])
 			}
-			out.Cols = append(out.Cols, b.Cols[len(p.old.Columns):]...)
-			return out, nil
-		})
-	}, lines...)
+			positions := slices.Clone(b.Cols[len(b.Cols)-1].Flatten().I[:b.Len])
+			cells.Cols = append(cells.Cols, &batch.Vector{Type: schema.TypeInt64, Len: b.Len, I: positions})
+			return cells, nil
+		}
+		return write(ctx, patch)
+	})
 }

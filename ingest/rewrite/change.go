@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
@@ -24,8 +23,9 @@ type Alteration struct {
 	Table *schema.Table
 	Kind  string // "delete" or "update"
 	Rows  int64  // deleted or updated
+	Sets  []int  // the ordinals of the columns that an UPDATE may change
 	Parts []AlteredPart
-	// Query computes the new rows on any node. If it is nil, this node writes the rows of AlteredPart.Open.
+	// Query computes the rows of AlteredPart.Open on any node. If it is nil, this node does all the work.
 	Query       *pieces.Query
 	SetsSubject bool              // the statement may give a row to another person
 	MixUp       bool              // see txn.Choices
@@ -43,7 +43,8 @@ type AlteredPart struct {
 	Gone     int64              // rows deleted
 	Hits     map[schema.ID]bool // the segments with deleted or updated rows
 
-	// Open returns the delivery's rows after the statement, in any order, with the table's columns.
+	// Open returns the rows that the statement matches, in any order. Each ends with its schema.VirtualSegmentID and
+	// schema.RowPositionID. For an UPDATE, it begins with the table's columns as they become.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
 }
 
@@ -109,37 +110,20 @@ func (rw *Rewriter) planVersions(snap *catalog.Snapshot, a *Alteration, change s
 		if !ok {
 			return nil, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", p.Delivery)
 		}
-		v := &version{of: d, spec: versionSpec{
+		v := &version{of: d, basis: snap.BasisFor(d, p.Hits), edit: edit{Sets: a.Sets}, spec: versionSpec{
 			Delivery: d.ID, Screens: a.SetsSubject,
 			Change: receipt.Change{ID: change, Kind: a.Kind, Gone: p.Gone, StatementNote: note},
 		}}
-
-		if a.Query == nil {
-			v.rows.open = p.Open
-		} else if p.Gone < d.Rows { // otherwise no row is left
-			v.query = a.Query
-		}
-
 		switch {
-		case v.query != nil:
-			v.basis = snap.BasisFor(d, p.Hits)
-		case stored.HasShelves(snap, d): // the statement has not read the shelved rows, so their segments stay
-			v.basis = snap.BasisFor(d, currentSegments(snap, d))
-		default: // all segments are replaced
-			v.basis = catalog.Basis{Patched: d.Patched}
+		case p.Gone >= d.Rows: // no row is left
+		case a.Query != nil:
+			v.query = a.Query
+		default:
+			v.edit.Rows.open = p.Open
 		}
 		versions = append(versions, v)
 	}
 	return versions, nil
-}
-
-// currentSegments returns the segments of a delivery whose rows count, which are the ones that a statement reads.
-func currentSegments(snap *catalog.Snapshot, d *catalog.Delivery) map[schema.ID]bool {
-	current := map[schema.ID]bool{}
-	for _, s := range snap.RowsOf(d.ID) {
-		current[s.ID] = !s.IsShelved()
-	}
-	return current
 }
 
 // completeChange writes the receipts of a statement's versions, carries opt-outs over, and returns its command.

@@ -20,10 +20,10 @@ func (rw *Rewriter) commitWithKeys(
 	started time.Time,
 ) (*catalog.Change, error) {
 	t := a.Table
-	statement := &keys.Statement{Table: t, Updates: a.Kind == "update"}
+	statement := &keys.Statement{Table: t, Updates: a.Kind == "update", Sets: a.Sets}
 	statement.SetsKeys = statement.Updates && a.ChangesKeys
 	for _, v := range versions {
-		edit := keys.Edit{Original: v.of.ID, Of: v.of, Into: v.ID, Basis: v.basis, New: v.Segments}
+		edit := keys.Edit{Original: v.of.ID, Of: v.of, Into: v.ID, Basis: v.basis, New: v.Segments, Changed: v.Changed}
 		statement.Edits = append(statement.Edits, edit)
 	}
 
@@ -65,7 +65,7 @@ func (rw *Rewriter) withTombstones(versions []*version, outcomes []keys.Outcome)
 			if v == nil { // the statement has hit no row of this delivery, which has an earlier version of a result
 				change := versions[0].spec.Change
 				change.Gone = 0
-				v = &version{inParts: true, spec: versionSpec{Delivery: m.Original, Change: change}}
+				v = &version{spec: versionSpec{Delivery: m.Original, Change: change}}
 				v.basis.Patched = m.Basis.Patched
 				if v.of, err = stored.Find(rw.writer.Snapshot(), m.Original); err != nil {
 					return nil, err

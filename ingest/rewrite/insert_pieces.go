@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // If each row of an INSERT comes from one segment, the node that holds the segment computes and writes the row.
@@ -102,8 +103,8 @@ type sharedInsert struct {
 	sum  write.Output
 }
 
-func (op *sharedInsert) task() writeTask {
-	return writeTask{Table: catalog.TableText{Def: op.spec.Table}, Into: op.spec.ID}
+func (op *sharedInsert) task() insertTask {
+	return insertTask{Table: catalog.TableText{Def: op.spec.Table}, Into: op.spec.ID}
 }
 
 // writeQuery runs a query in pieces, each on a node that holds its segments.
@@ -112,11 +113,15 @@ func (op *sharedInsert) writeQuery(ctx context.Context, q *pieces.Query) error {
 		pieces.Of(ctx).Withhold()
 	}
 
-	var all []pieces.Piece[writeTask]
+	var all []pieces.Piece[insertTask]
 	size := op.cfg.Pieces.SizeFor(ctx, "insert", pieces.BytesOf(q.Segments))
 	for _, b := range op.cfg.Pieces.Cut(op.writer.Snapshot(), q.Segments, size) {
-		all = append(all, pieces.Piece[writeTask]{
-			Input: op.task(), Prepare: planFor(q, pieces.Selection{Segments: b.IDs()}), Bytes: b.Bytes, Near: b.Near,
+		all = append(all, pieces.Piece[insertTask]{
+			Input: op.task(), Bytes: b.Bytes, Near: b.Near,
+			Prepare: func(task *insertTask) (err error) {
+				task.Rows.Plan, err = q.Plan(pieces.Selection{Segments: b.IDs()})
+				return err
+			},
 		})
 	}
 	return op.writeWave(ctx, q, all)
@@ -126,13 +131,13 @@ func (op *sharedInsert) writeQuery(ctx context.Context, q *pieces.Query) error {
 func (op *sharedInsert) writeChunks(ctx context.Context, rows storage.Stream) (err error) {
 	more := true
 	for size := firstChunkBytes; more; size = min(2*size, maxChunkBytes) {
-		var wave []pieces.Piece[writeTask]
+		var wave []pieces.Piece[insertTask]
 		for more && len(wave) < min(len(op.cfg.Pieces.Workers()), maxWaveChunks) {
 			task := op.task()
 			if task.Rows.Frames, more, err = encodeFrames(ctx, op.spec.Table, rows, size); err != nil {
 				return err
 			}
-			wave = append(wave, pieces.Piece[writeTask]{Input: task, Fresh: true, Bytes: int64(len(task.Rows.Frames))})
+			wave = append(wave, pieces.Piece[insertTask]{Input: task, Fresh: true, Bytes: int64(len(task.Rows.Frames))})
 		}
 		if err := op.writeWave(ctx, nil, wave); err != nil {
 			return err
@@ -143,10 +148,10 @@ func (op *sharedInsert) writeChunks(ctx context.Context, rows storage.Stream) (e
 
 // writeWave runs pieces, and adds their files to the sum in the order of the pieces. It stops as soon as the quota is
 // exceeded. q is the query that the pieces run, or nil.
-func (op *sharedInsert) writeWave(ctx context.Context, q *pieces.Query, wave []pieces.Piece[writeTask]) error {
+func (op *sharedInsert) writeWave(ctx context.Context, q *pieces.Query, wave []pieces.Piece[insertTask]) error {
 	results := make([]write.Output, len(wave))
 	size := pieces.BytesOf(op.sum.Segments)
-	err := op.steps.write.Each(ctx, "writing", wave, func(i int, out write.Output, err error) error {
+	err := op.steps.insert.Each(ctx, "writing", wave, func(i int, out write.Output, err error) error {
 		results[i] = out
 		if q != nil {
 			q.Account(out.Reading)
@@ -159,4 +164,29 @@ func (op *sharedInsert) writeWave(ctx context.Context, q *pieces.Query, wave []p
 	}
 	op.writer.DiscardOverQuota(err, op.spec.Table.ID, op.spec.ID)
 	return err
+}
+
+// insertTask adds segments to a delivery that several pieces write together.
+type insertTask struct {
+	Table catalog.TableText `json:"table"`
+	Rows  pieceRows         `json:"rows"`
+	Into  schema.ID         `json:"into"`
+}
+
+func (rw *Rewriter) insertPiece(ctx context.Context, task insertTask) (out write.Output, _ error) {
+	t := task.Table.Def
+	reading, err := rw.readPiece(ctx, t, task.Rows, func(rows storage.Stream) error {
+		var excluded int64
+		sealed, err := rw.writer.AddFiles(ctx, write.Spec{Table: t, ID: task.Into}, func(draft *write.Draft) error {
+			defer func() { excluded = draft.Totals.Excluded }()
+			return draft.Write(ctx, rows)
+		})
+		if err == nil {
+			out = write.OutputOf(t, sealed)
+			out.Excluded = excluded
+		}
+		return err
+	})
+	out.Reading = reading
+	return out, write.Classify(ctx, err)
 }

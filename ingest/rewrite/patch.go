@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/write"
@@ -202,40 +203,32 @@ func (rw *Rewriter) patchSegment(
 		return out, nil
 	}
 
+	erased, err := exclude.Listed(ctx, rw.writer.Store, purpose.List, t, seg)
+	if err != nil {
+		return out, err
+	}
+	patch := &storage.Patch{Copies: []storage.Copy{storage.CopyWithout(seg, erased)}, KeepsDeliveries: true}
+	if positions := purpose.Rows[seg.ID]; positions != nil {
+		supersede.EraseAt(patch, t, positions)
+	}
+
 	// The copy of an unsorted segment gets the bounds of the sort key, and would pass for sorted from then on.
 	sorts := purpose.Sorts || catalog.PredatesSortKey(t, &seg)
 
-	// The scan must not look at partitions and bounds, since the file may lack the columns that they are about.
-	unpartitioned := *t
-	unpartitioned.PartitionBy = nil
-	seg.Bounds = nil
-
 	// The copy stays in the segment's partition, for whose values the draft needs as many transforms.
-	partition := seg.Partition
-	if len(t.PartitionBy) != len(partition) { // a shelf, or from before the table was emptied and partitioned anew
-		t.PartitionBy = slices.Repeat([]schema.Transform{{Column: t.Columns[0].ID}}, len(partition))
+	if n := len(seg.Partition); len(t.PartitionBy) != n { // a shelf, or from before the table was partitioned anew
+		t.PartitionBy = slices.Repeat([]schema.Transform{{Column: t.Columns[0].ID}}, n)
 	}
 
 	spec := write.Spec{
-		Table: t, ID: seg.Delivery, Labels: segment.LabelsOf(seg),
-		Intake: write.IntakeWithout(purpose.List, t, ""), Final: true,
+		Table: t, ID: seg.Delivery, Labels: segment.LabelsOf(seg), Intake: write.Unscreened(t), Final: true,
 		Cold: rw.writer.StaysCold(rw.writer.Snapshot(), seg),
 	}
 	sealed, err := rw.writer.AddFiles(ctx, spec, func(draft *write.Draft) error {
-		return rw.writer.Rows().Stream(ctx, &unpartitioned, []schema.Segment{seg}, func(rows storage.Stream) error {
-			totals := draft.Totals
-			if positions := purpose.Rows[seg.ID]; positions != nil {
-				rows = supersede.EraseAt(t, seg.Shelf(), positions, rows, &totals.Excluded)
-			}
-			if err := draft.CopyStored(ctx, partition, rows, sorts); err != nil {
-				return err
-			}
-			if totals.Rows+totals.Excluded != seg.Rows {
-				return fmt.Errorf("BUG: segment %s has %d rows, of which %d were read", seg.ID, seg.Rows,
-					totals.Rows+totals.Excluded)
-			}
-			return nil
-		}, schema.VirtualDeliveryID, schema.RowLineID, schema.VirtualSourceID)
+		if sorts {
+			return draft.PatchSorted(ctx, patch)
+		}
+		return draft.Files.Patch(ctx, patch)
 	})
 	if err != nil {
 		return out, err

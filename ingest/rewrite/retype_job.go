@@ -150,9 +150,9 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.ChangeSegments, error
 		task.Table.Def = op.table
 		task.Outputs = outputs
 		task.Choice = e.Choice
-		if v := op.versions[d.ID]; v == nil || v.rows.Retype.key() != task.key() {
+		if v := op.versions[d.ID]; v == nil || v.edit.Retype.key() != task.key() {
 			missing = append(missing, &version{
-				of: d, basis: catalog.Basis{Patched: d.Patched}, rows: pieceRows{Retype: &task},
+				of: d, basis: catalog.Basis{Patched: d.Patched}, edit: edit{Retype: &task},
 				spec: versionSpec{Delivery: d.ID, Change: note, Forms: map[string]*infer.ColumnForm{r.Column: e.Form}},
 			})
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -27,15 +27,14 @@ type retypeTask struct {
 	Prior    infer.ColumnForm  `json:"prior"` // of its source's previous delivery
 
 	// These are for a rewrite.
-	Choice   *retypeChoice `json:"choice,omitempty"`
-	Outputs  string        `json:"outputs,omitempty"`  // the new columns
-	Segments []schema.ID   `json:"segments,omitempty"` // nil for all
+	Choice  *retypeChoice `json:"choice,omitempty"`
+	Outputs string        `json:"outputs,omitempty"` // the new columns
 }
 
 // key identifies the task's result across rounds. It leaves out the table's other columns, which loads may widen.
 func (t *retypeTask) key() string {
 	column := t.Table.Def.Columns[t.Table.Def.Column(t.Request.Column)]
-	return fmt.Sprint(t.Delivery, t.Patched, t.Prior, column, t.Outputs, t.Segments)
+	return fmt.Sprint(t.Delivery, t.Patched, t.Prior, column, t.Outputs)
 }
 
 // retypeChoice is a retype.Choice on its way between nodes.
@@ -195,25 +194,21 @@ func (rw *Rewriter) examinePiece(ctx context.Context, task retypeTask) (out exam
 	return out, nil
 }
 
-// readRetyped passes the rows of a task to consume, with the columns of def.
-func (rw *Rewriter) readRetyped(
-	ctx context.Context, task *retypeTask, def *schema.Table, consume func(storage.Stream) error,
+// patchRetyped writes some segments of a task's delivery with the columns of def.
+func (rw *Rewriter) patchRetyped(
+	ctx context.Context, task *retypeTask, def *schema.Table, segments []schema.Segment, draft *write.Draft,
 ) error {
 	c, err := rw.openColumn(ctx, task)
 	if err != nil {
 		return err
 	}
-	if task.Choice == nil {
-		_, _, err = c.plan.Examine(ctx, task.Delivery, c.known)
-	} else {
+	if task.Choice != nil {
 		form, _ := task.Choice.Form.Parse() // examinePiece has tried that
 		c.plan.Adopt(c.known, retype.Choice{Candidate: task.Choice.Candidate, Form: form})
-	}
-	if err == nil && task.Segments != nil {
-		c.plan.Segments, err = rw.selectRows(task.Delivery, task.Segments)
-	}
-	if err != nil {
+	} else if _, _, err = c.plan.Examine(ctx, task.Delivery, c.known); err != nil {
 		return err
 	}
-	return c.plan.Rewrite(ctx, task.Delivery, def, consume)
+
+	c.plan.Segments = segments
+	return c.plan.Patch(ctx, task.Delivery, def, draft.Patch)
 }

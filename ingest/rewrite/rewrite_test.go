@@ -11,7 +11,9 @@ import (
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storagetest"
 )
 
 func TestInsert(t *testing.T) {
@@ -41,22 +43,28 @@ func TestChangeAndItsRevert(t *testing.T) {
 	const loaded = "1,p1,5.0 2,p2,6.0"
 	for _, key := range [][]string{nil, {"id"}} {
 		for _, c := range []struct {
-			kind        string
-			gone        int64
-			after, code string
+			kind               string
+			gone               int64
+			sets               []int
+			first, after, code string
 		}{
-			{"update", 0, "1,p1,5.5 2,p2,6.0", ""},
-			{"delete", 1, "2,p2,6.0", ""},
-			{"update", 0, "1,gone,5.0 2,p2,6.0", "erased-subject"},
+			{"update", 0, []int{2}, "1,p1,5.5", "1,p1,5.5 2,p2,6.0", ""},
+			{"delete", 1, nil, "1,p1,5.0", "2,p2,6.0", ""},
+			{"update", 0, []int{1}, "1,gone,5.0", "", "erased-subject"},
 		} {
 			s := ingesttest.New(t, key...)
 			s.BeginErasure("gone")
 			part := rewrite.AlteredPart{Delivery: s.Send("2025-01", loaded).DeliveryID, Gone: c.gone}
 			part.Open = func(context.Context) (storage.Stream, func() error, error) {
-				return s.Stream(c.after), func() error { return nil }, nil
+				row := ingesttest.Must(s.Stream(c.first)(t.Context()))
+				segment := s.Log.Snapshot().RowsOf(part.Delivery)[0].ID.String()
+				row.Cols = append(row.Cols, batch.NewConst(schema.TextValue(segment), 1),
+					batch.NewConst(schema.IntValue(schema.TypeInt64, 0), 1))
+				return storagetest.Source(row), func() error { return nil }, nil
 			}
 			change, err := s.Rewriter().Change(t.Context(), &rewrite.Alteration{
 				Table: s.Table(), Kind: c.kind, Rows: 1, Parts: []rewrite.AlteredPart{part}, SetsSubject: true,
+				Sets: c.sets,
 			})
 			if ingesttest.Code(err) != c.code {
 				t.Fatalf("key %v, %+v: %v", key, c, err)

@@ -45,7 +45,8 @@ type Rewriter struct {
 
 // steps are the kinds of piece that a node runs for a job.
 type steps struct {
-	write     *pieces.Step[writeTask, write.Output]
+	insert    *pieces.Step[insertTask, write.Output]
+	version   *pieces.Step[versionTask, write.Output]
 	describe  *pieces.Step[describeTask, write.Output]
 	examine   *pieces.Step[retypeTask, examined]
 	refresh   *pieces.Step[refreshTask, refreshed]
@@ -70,7 +71,8 @@ const maxAttempts = 4
 func New(cfg Config) *Rewriter {
 	rw := &Rewriter{cfg: cfg, writer: cfg.Writer}
 	rw.steps = steps{
-		write:     pieces.NewStep(cfg.Pieces, "write-rows", rw.writePiece),
+		insert:    pieces.NewStep(cfg.Pieces, "insert-rows", rw.insertPiece),
+		version:   pieces.NewStep(cfg.Pieces, "patch-version", rw.versionPiece),
 		describe:  pieces.NewStep(cfg.Pieces, "describe-version", rw.describeVersion),
 		examine:   pieces.NewStep(cfg.Pieces, "examine-column", rw.examinePiece),
 		refresh:   pieces.NewStep(cfg.Pieces, "refresh-period", rw.refreshPiece),

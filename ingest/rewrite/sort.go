@@ -206,9 +206,10 @@ func (rw *Rewriter) isSorted(ctx context.Context, t *schema.Table, seg schema.Se
 			}
 		}
 	}
-	err := rw.writer.Rows().Stream(ctx, keys, []schema.Segment{seg}, func(rows storage.Stream) error {
+	columns := slices.Concat(t.SortBy, []uint32{schema.VirtualDeliveryID, schema.RowPositionID})
+	err := rw.writer.Rows().Stream(ctx, keys, columns, []schema.Segment{seg}, func(rows storage.Stream) error {
 		return sink.SortStored(ctx, rw.writer.Sort, keys, copied(rows), checkPositions)
-	}, schema.VirtualDeliveryID, schema.RowPositionID)
+	})
 	return sorted, err
 }
 

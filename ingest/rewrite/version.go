@@ -7,7 +7,6 @@ import (
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/receipt"
-	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
@@ -23,12 +22,9 @@ type version struct {
 	spec  versionSpec
 	basis catalog.Basis // the segments of the original that it replaces
 
-	// The new rows come from one of these.
-	query *pieces.Query
-	rows  pieceRows
+	edit  edit
+	query *pieces.Query // fills edit.Rows for each piece
 
-	shares  bool // it keeps some segments of its original
-	inParts bool // no single piece sees all of its rows, so its receipt needs a piece of its own
 	write.Output
 }
 
@@ -57,6 +53,10 @@ func (s *versionSpec) files(t *schema.Table, original *catalog.Delivery, id sche
 	return spec
 }
 
+// maxListedRows is the most rows of replaced segments for which a statement lists the changed ones; see write.Changed.
+// The node that drives keeps the lists, at up to a bit for each row.
+const maxListedRows = 256 << 20
+
 // minCutBytes is the size below which the rows that a version replaces stay together.
 const minCutBytes = 256 << 10
 
@@ -66,25 +66,30 @@ func (rw *Rewriter) writeVersions(
 	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, versions []*version,
 ) error {
 	replaced := make([][]schema.Segment, len(versions))
-	var total int64
+	var total, rows int64
 	for i, v := range versions {
-		var shared []schema.Segment
-		replaced[i], shared = v.basis.Split(snap.RowsOf(v.of.ID))
-		v.shares = len(shared) > 0
-		total += pieces.BytesOf(replaced[i])
+		v.ID = pieces.Of(ctx).DeriveID(v.of.ID.String())
+		if v.query != nil || v.edit.Rows.open != nil || v.edit.Retype != nil { // otherwise no row is left
+			replaced[i], _ = v.basis.Split(snap.RowsOf(v.of.ID))
+		}
+		for _, s := range replaced[i] {
+			total += s.Bytes
+			rows += s.Rows
+		}
 	}
 
 	size := rw.cfg.Pieces.SizeFor(ctx, "rewrites", total)
-	var all []pieces.Piece[writeTask]
+	var all []pieces.Piece[versionTask]
 	var owners []*version // of each piece
 	for i, v := range versions {
-		for _, p := range rw.cutVersion(ctx, snap, t, v, replaced[i], size) {
-			if v.rows.open == nil {
+		v.edit.Lists = t.HasKey() && rows <= maxListedRows
+		for _, p := range rw.cutVersion(snap, t, v, replaced[i], size) {
+			if v.edit.Rows.open == nil {
 				all = append(all, p)
 				owners = append(owners, v)
 				continue
 			}
-			out, err := rw.writePiece(ctx, p.Input) // only this node can open the rows
+			out, err := rw.versionPiece(ctx, p.Input) // only this node can open the rows
 			if err != nil {
 				return fmt.Errorf("rewrite delivery %s: %w", v.of.ID, err)
 			}
@@ -93,7 +98,7 @@ func (rw *Rewriter) writeVersions(
 	}
 
 	results := make([]write.Output, len(all))
-	err := rw.steps.write.Each(ctx, "rewriting", all, func(i int, out write.Output, err error) error {
+	err := rw.steps.version.Each(ctx, "rewriting", all, func(i int, out write.Output, err error) error {
 		results[i] = out
 		if owners[i].query != nil {
 			owners[i].query.Account(out.Reading)
@@ -109,48 +114,33 @@ func (rw *Rewriter) writeVersions(
 	return nil
 }
 
-// cutVersion divides the rewrite of a version's replaced segments into pieces of about size bytes, and sets v.inParts.
+// cutVersion divides the patching of a version's replaced segments into pieces of about size bytes.
 func (rw *Rewriter) cutVersion(
-	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, v *version, replaced []schema.Segment, size int64,
-) (all []pieces.Piece[writeTask]) {
+	snap *catalog.Snapshot, t *schema.Table, v *version, replaced []schema.Segment, size int64,
+) (all []pieces.Piece[versionTask]) {
 	batches := rw.cfg.Pieces.Cut(snap, replaced, size)
-	divisible := v.query != nil || v.rows.Retype != nil
-	whole := pieces.Batch{Segments: replaced, Bytes: pieces.BytesOf(replaced)}
-	if !divisible || whole.Bytes < minCutBytes {
-		if len(batches) > 0 {
-			whole.Near = batches[0].Near
-		}
-		batches = []pieces.Batch{whole}
+	if bytes := pieces.BytesOf(replaced); len(batches) > 1 && (v.edit.Rows.open != nil || bytes < minCutBytes) {
+		batches = []pieces.Batch{{Segments: replaced, Bytes: bytes, Near: batches[0].Near}}
 	}
-	shelved := stored.HasShelves(snap, v.of)
-	if shelved {
-		batches = byShelf(batches)
-	}
-	v.inParts = v.shares || len(batches) > 1 || shelved || t.HasKey()
 
-	for _, b := range batches {
-		task := writeTask{Table: catalog.TableText{Def: t}, Rows: v.rows, Version: new(v.spec)}
+	for _, b := range byShelf(batches) {
+		task := versionTask{
+			Table: catalog.TableText{Def: t}, Into: v.ID, Version: v.spec, Segments: b.Segments, Edit: v.edit,
+			Erased: v.of.Patched,
+		}
 		task.Version.Cold = rw.writer.StaysCold(snap, b.Segments...)
-		task.Erased = v.of.Patched
 		if v.spec.Screens {
 			task.Erased = max(task.Erased, snap.Records(catalog.ErasedKind).Version())
 		}
-		if len(b.Segments) > 0 {
-			task.Shelf = b.Segments[0].Shelf()
-		}
-		part := pieces.Selection{Delivery: v.of.ID}
-		if v.inParts {
-			task.Into = pieces.Of(ctx).DeriveID(v.of.ID.String())
-			part.Segments = b.IDs()
-		}
 
-		p := pieces.Piece[writeTask]{Input: task, Bytes: b.Bytes, Near: b.Near}
+		p := pieces.Piece[versionTask]{Input: task, Bytes: b.Bytes, Near: b.Near}
 		if v.query != nil {
-			p.Prepare = planFor(v.query, part)
-		} else if v.rows.Retype != nil {
-			p.Input.Rows.Retype = new(*v.rows.Retype)
-			p.Input.Rows.Retype.Segments = part.Segments
-			p.Key = p.Input.Rows.Retype.key()
+			p.Prepare = func(task *versionTask) (err error) {
+				task.Edit.Rows.Plan, err = v.query.Plan(pieces.Selection{Delivery: v.of.ID, Segments: b.IDs()})
+				return err
+			}
+		} else if v.edit.Retype != nil {
+			p.Key = fmt.Sprint(v.edit.Retype.key(), b.IDs())
 		}
 		all = append(all, p)
 	}
@@ -171,14 +161,6 @@ func byShelf(batches []pieces.Batch) (all []pieces.Batch) {
 		}
 	}
 	return all
-}
-
-// planFor returns a pieces.Piece.Prepare that plans a query for a part of its table.
-func planFor(q *pieces.Query, part pieces.Selection) func(*writeTask) error {
-	return func(task *writeTask) (err error) {
-		task.Rows.Plan, err = q.Plan(part)
-		return err
-	}
 }
 
 // Hours of rewriting should not be lost to an election, so a commit that finds no leader is repeated for a while.

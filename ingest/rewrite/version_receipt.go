@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
@@ -23,9 +24,8 @@ type describeTask struct {
 	Patched uint64              `json:"patched"`
 }
 
-// describeVersions adds the receipt and the rejects to each version that was written in parts.
+// describeVersions adds the receipt and the rejects to each version.
 func (rw *Rewriter) describeVersions(ctx context.Context, t *schema.Table, versions []*version) error {
-	versions = slices.DeleteFunc(slices.Clone(versions), func(v *version) bool { return !v.inParts })
 	all := make([]pieces.Piece[describeTask], len(versions))
 	for i, v := range versions {
 		_, shared := v.basis.Split(rw.writer.Snapshot().RowsOf(v.of.ID))
@@ -43,7 +43,11 @@ func (rw *Rewriter) describeVersions(ctx context.Context, t *schema.Table, versi
 
 func (rw *Rewriter) describeVersion(ctx context.Context, task describeTask) (out write.Output, _ error) {
 	t, spec := task.Table.Def, &task.Version
-	old, original, err := rw.readOriginal(ctx, spec.Delivery)
+	old, err := stored.Find(rw.writer.Snapshot(), spec.Delivery)
+	if err != nil {
+		return out, err
+	}
+	original, err := rw.writer.Receipts().ReadOrSummary(ctx, old)
 	if err != nil {
 		return out, err
 	}

@@ -65,16 +65,6 @@ func (l *sortLayout) partitionOf(b *batch.Batch, row int) []schema.Value {
 	return values
 }
 
-func (l *sortLayout) newSorter(cfg Config) *extsort.Sorter {
-	return extsort.New(extsort.Config{
-		Types:       l.types,
-		Keys:        l.keys,
-		MemoryBytes: cfg.MemoryBytes,
-		Dir:         cfg.TempDir,
-		Serial:      cfg.Serial,
-	})
-}
-
 // sort reads a stream to its end and returns its rows in order.
 func (l *sortLayout) sort(ctx context.Context, sorter *extsort.Sorter, next storage.Stream) (*extsort.Iterator, error) {
 	for {

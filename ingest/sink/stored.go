@@ -18,7 +18,7 @@ func SortStored(
 	layout := newSortLayout(&unpartitioned)
 	layout.types = slices.Insert(layout.types, len(t.Columns), schema.TypeVarchar)
 
-	sorter := layout.newSorter(cfg)
+	sorter := cfg.NewSorter(layout.types, layout.keys)
 	defer sorter.Close()
 	sorted, err := layout.sort(ctx, sorter, rows)
 	if err != nil {

@@ -90,7 +90,7 @@ func (t *Totals) Sum(next storage.Stream) storage.Stream {
 func (t *Totals) addHashes(b *batch.Batch) {
 	t.Rows += int64(b.Len)
 	spread.Each(len(t.Hashes), b.Len, func(i int) { // the batch may have _delivery as a further column
-		hash, nulls := convert.Hash(b.Cols[i])
+		hash, nulls := segment.Hash(b.Cols[i])
 		t.Hashes[i].Add(hash)
 		t.Nulls[i] += nulls
 	})
@@ -109,9 +109,9 @@ func (t *Totals) Verify(ctx context.Context, delivery schema.ID, draft *storage.
 	if err != nil {
 		return nil, err
 	}
-	if stored.Rows != t.Rows {
+	if written := stored.Rows - stored.Patched; written != t.Rows {
 		return nil, errs.New(errs.Corrupt, "read-back", "delivery %s: wrote %s but read back %d",
-			delivery, plural.Count(t.Rows, "row"), stored.Rows)
+			delivery, plural.Count(t.Rows, "row"), written)
 	}
 
 	for i, c := range t.table.Columns {
@@ -132,7 +132,7 @@ func (t *Totals) AddStatistics(info *segment.Info) {
 			t.Nulls[i] += info.Columns[at].Nulls
 			continue
 		}
-		null, _ := convert.Hash(batch.NewConst(schema.NullValue(c.Type), 1).Flatten())
+		null, _ := segment.Hash(batch.NewConst(schema.NullValue(c.Type), 1).Flatten())
 		t.Hashes[i].AddTimes(null, uint64(info.Rows))
 		t.Nulls[i] += info.Rows
 	}

@@ -19,6 +19,13 @@ type Config struct {
 	Serial      bool // sort in the caller's goroutine
 }
 
+// NewSorter returns a sort of batches by some of their columns. It must be closed.
+func (c Config) NewSorter(types []schema.Type, keys []int) *extsort.Sorter {
+	return extsort.New(extsort.Config{
+		Types: types, Keys: keys, MemoryBytes: c.MemoryBytes, Dir: c.TempDir, Serial: c.Serial,
+	})
+}
+
 // Sorts reports whether Write sorts the rows of a table, and therefore retains the batches.
 func Sorts(t *schema.Table) bool { return Defers(t) || len(t.SortBy) > 0 }
 
@@ -36,7 +43,7 @@ func Write(ctx context.Context, cfg Config, draft *storage.Draft, t *schema.Tabl
 		return layout.writeSegments(ctx, cfg, next, draft)
 	}
 
-	sorter := layout.newSorter(cfg)
+	sorter := cfg.NewSorter(layout.types, layout.keys)
 	defer sorter.Close()
 	sorted, err := layout.sort(ctx, sorter, next)
 	if err != nil {
@@ -51,7 +58,7 @@ func (l *sortLayout) writeSegments(ctx context.Context, cfg Config, next storage
 	input := &cutter{next: next}
 	return draft.WriteStreams(ctx, nil, func(yield func(storage.Stream) bool) {
 		for more := true; more && !input.ended; {
-			sorter, rows := l.newSorter(cfg), input.take(draft.SegmentRows())
+			sorter, rows := cfg.NewSorter(l.types, l.keys), input.take(draft.SegmentRows())
 			var sorted *extsort.Iterator
 			more = yield(func(ctx context.Context) (_ *batch.Batch, err error) {
 				if sorted == nil {

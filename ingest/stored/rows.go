@@ -27,40 +27,28 @@ type Rows struct {
 func (r Rows) Read(
 	ctx context.Context, t *schema.Table, columns []uint32, segments []schema.Segment, consume func(*batch.Batch),
 ) error {
-	if len(segments) == 0 {
-		return nil
-	}
-	running, err := r.Store.Scan(ctx, &scan.Request{
-		Table: t, Columns: columns, Output: len(columns), Segments: segments, Uncached: r.Uncached,
-	})
-	if err != nil {
-		return err
-	}
-
-	for reader := running.Reader(); ; {
-		b, err := reader.Next(ctx)
-		if b == nil || err != nil {
-			return cmp.Or(err, running.Close())
+	return r.Stream(ctx, t, columns, segments, func(next storage.Stream) error {
+		for {
+			b, err := next(ctx)
+			if b == nil || err != nil {
+				return err
+			}
+			consume(b.Compact())
 		}
-		consume(b.Compact())
-	}
+	})
 }
 
-// Stream calls consume once, with a stream of all columns of t, followed by the given virtual columns.
+// Stream calls consume once, with a stream of the given columns.
 func (r Rows) Stream(
-	ctx context.Context, t *schema.Table, segments []schema.Segment, consume func(storage.Stream) error,
-	virtual ...uint32,
+	ctx context.Context, t *schema.Table, columns []uint32, segments []schema.Segment,
+	consume func(storage.Stream) error,
 ) error {
 	if len(segments) == 0 {
 		return consume(NoRows)
 	}
-	req := &scan.Request{Table: t, Segments: segments, Output: len(t.Columns) + len(virtual), Uncached: r.Uncached}
-	for _, c := range t.Columns {
-		req.Columns = append(req.Columns, c.ID)
-	}
-	req.Columns = append(req.Columns, virtual...)
-
-	running, err := r.Store.Scan(ctx, req)
+	running, err := r.Store.Scan(ctx, &scan.Request{
+		Table: t, Columns: columns, Output: len(columns), Segments: segments, Uncached: r.Uncached,
+	})
 	if err != nil {
 		return err
 	}

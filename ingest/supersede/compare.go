@@ -4,6 +4,8 @@ import (
 	"context"
 	"sort"
 
+	"github.com/RoaringBitmap/roaring/v2"
+
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/scan"
@@ -34,6 +36,8 @@ type Rows struct {
 	Delivery *catalog.Delivery
 	Segments []schema.Segment
 	Spool    *Spool // instead of Segments, in the order of their lines
+	// Only has the positions of the rows that are meant, for those of the Segments that are not meant whole.
+	Only map[schema.ID]*roaring.Bitmap
 
 	Outlasted bool // they leave, but their deletions stay; see Comparison.Outlasted
 }
@@ -47,9 +51,10 @@ type Request struct {
 	Cause    Cause
 
 	Arriving, Leaving []Rows
-	Staying           []*catalog.Delivery // their segments in Leaving do not stay
+	Staying           []*catalog.Delivery // their rows in Leaving do not stay
 	Ignored           []int               // columns whose change amends nothing
 	Updates           bool                // the Statement is an UPDATE
+	KeepsKeys         bool                // it gives no row another key
 
 	// Foreign has rows of other sources that may be the same results, since inserted rows name no source. They never
 	// move. If they are hidden from the caller, only one that names the same patient is counted.
@@ -145,6 +150,7 @@ const (
 type input struct {
 	delivery *catalog.Delivery
 	segment  schema.Segment
+	only     *roaring.Bitmap // see Rows.Only
 	spool    *Spool
 	retained bool // a sort keeps the batches of the spool
 	outlasts bool // its tombstones are kept, although their file leaves
@@ -222,7 +228,7 @@ func (c *Comparison) addInputs(rows Rows, r role) []*input {
 	}
 	for _, s := range rows.Segments {
 		in := &input{delivery: rows.Delivery, segment: s, role: r, shelf: s.Shelf(), first: c.rows}
-		in.outlasts = rows.Outlasted && in.shelf.IsTombstone()
+		in.only, in.outlasts = rows.Only[s.ID], rows.Outlasted && in.shelf.IsTombstone()
 		c.inputs = append(c.inputs, in)
 		c.rows += s.Rows
 	}

@@ -56,7 +56,9 @@ func openCursor(ctx context.Context, store Store, t *schema.Table, in *input, or
 		return c, nil
 	}
 
-	req := &scan.Request{Table: t, Segments: []schema.Segment{in.segment}, Output: len(ordinals) + 1, Uncached: true}
+	req := &scan.Request{
+		Table: t, Segments: []schema.Segment{in.segment}, Rows: in.only, Output: len(ordinals) + 1, Uncached: true,
+	}
 	for _, at := range ordinals {
 		req.Columns = append(req.Columns, t.Columns[at].ID)
 	}

@@ -37,57 +37,27 @@ func (c *cursor) isStub(columns []int, row int) bool {
 	return len(columns) > 0 && !slices.ContainsFunc(columns, func(at int) bool { return !c.columns[at].IsNull(row) })
 }
 
-// EraseAt erases the rows at some positions from the stream of a whole segment. It leaves stubs if the shelf keeps
-// them, and otherwise adds the number of rows to *removed.
-func EraseAt(
-	t *schema.Table, shelf schema.Shelf, positions []int64, rows storage.Stream, removed *int64,
-) storage.Stream {
-	erased := map[int64]bool{}
-	for _, position := range positions {
-		erased[position] = true
+// EraseAt adds the erasure of the rows at some positions to the patch of one segment. It leaves stubs if the segment's
+// shelf keeps them.
+func EraseAt(p *storage.Patch, t *schema.Table, positions []int64) {
+	positions = slices.Compact(slices.Sorted(slices.Values(positions)))
+	if only := &p.Copies[0]; !KeepsErasedKeys(only.Segment.Shelf()) {
+		for _, position := range positions {
+			only.Rows.Remove(uint32(position))
+		}
+		return
 	}
 
-	var next int64
-	return func(ctx context.Context) (*batch.Batch, error) {
-		b, err := rows(ctx)
-		if b == nil || err != nil {
-			return nil, err
-		}
-		b = b.Compact()
-		first := next
-		next += int64(b.Len)
-		isErased := func(row int) bool { return erased[first+int64(row)] }
-		if KeepsErasedKeys(shelf) {
-			return withNulls(b, valueColumns(t), isErased), nil
-		}
-
-		rest := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols), Sel: make([]int32, 0, b.Len)}
-		for row := range b.Len {
-			if !isErased(row) {
-				rest.Sel = append(rest.Sel, int32(row))
-			}
-		}
-		*removed += int64(b.Len - len(rest.Sel))
-		return rest, nil
+	stubs := &batch.Batch{Len: len(positions)}
+	p.Columns = valueColumns(t)
+	for _, at := range p.Columns {
+		stubs.Cols = append(stubs.Cols, batch.NewConst(schema.NullValue(t.Columns[at].Type), stubs.Len))
 	}
-}
-
-// withNulls copies a batch without a selection, and empties some columns in the rows that pass a test.
-func withNulls(b *batch.Batch, columns []int, test func(row int) bool) *batch.Batch {
-	out := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols)}
-	for _, at := range columns {
-		v := b.Cols[at].Flatten()
-		cells := batch.NewBuilder(v.Type, b.Len)
-		for row := range b.Len {
-			if test(row) {
-				cells.Null()
-			} else {
-				cells.Row(v, row)
-			}
-		}
-		out.Cols[at] = cells.Finish()
+	stubs.Cols = append(stubs.Cols, &batch.Vector{Type: schema.TypeInt64, Len: stubs.Len, I: positions})
+	p.Cells = func(context.Context) (next *batch.Batch, _ error) {
+		next, stubs = stubs, nil
+		return next, nil
 	}
-	return out
 }
 
 // suppressStubs keeps superseded stubs from counting when all rows are judged anew. It returns their positions.

@@ -110,3 +110,21 @@ func (c *Comparison) decideErased(versions []version) error {
 	}
 	return nil
 }
+
+// withNulls copies a batch without a selection, and empties some columns in the rows that pass a test.
+func withNulls(b *batch.Batch, columns []int, test func(row int) bool) *batch.Batch {
+	out := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols)}
+	for _, at := range columns {
+		v := b.Cols[at].Flatten()
+		cells := batch.NewBuilder(v.Type, b.Len)
+		for row := range b.Len {
+			if test(row) {
+				cells.Null()
+			} else {
+				cells.Row(v, row)
+			}
+		}
+		out.Cols[at] = cells.Finish()
+	}
+	return out
+}

@@ -2,15 +2,15 @@ package supersede
 
 import (
 	"context"
-	"maps"
 	"slices"
+
+	"github.com/RoaringBitmap/roaring/v2"
 
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/segment"
 )
 
 // Move is the rows of one stored delivery that change their shelves.
@@ -61,7 +61,8 @@ func (c *Comparison) WriteSpool(ctx context.Context, draft *storage.Draft) error
 	return w.shelver.write(ctx, draft, untracked)
 }
 
-// WriteMove fills a draft with the rows of the replaced segments, which include m.Hits, and adds them to totals.
+// WriteMove fills a draft with the rows of the replaced segments, which include m.Hits. Unless it can patch them,
+// it adds the rows to totals.
 func (c *Comparison) WriteMove(
 	ctx context.Context, m *Move, replaced []schema.Segment, draft *storage.Draft, totals *sink.Totals,
 ) error {
@@ -72,52 +73,55 @@ func (c *Comparison) WriteMove(
 		}
 	}
 
+	isUnsorted := func(in *input) bool {
+		return in.shelf == schema.Current && in.role != leaving && catalog.PredatesSortKey(c.req.Table, &in.segment)
+	}
+	if !m.promotes && !slices.ContainsFunc(inputs, isUnsorted) {
+		return c.patch(ctx, inputs, draft)
+	}
+
 	w := c.newMover()
 	defer w.close()
-	isUnsorted := func(in *input) bool {
-		return in.shelf == schema.Current && catalog.PredatesSortKey(c.req.Table, &in.segment)
+	if err := sink.Write(ctx, c.req.Sort, draft, c.req.Table, totals.Track(w.currentRows(inputs...))); err != nil {
+		return err
 	}
-	var err error
-	track := totals.Sum
-	if m.promotes || c.req.Cause == Statement || slices.ContainsFunc(inputs, isUnsorted) {
-		err = sink.Write(ctx, c.req.Sort, draft, c.req.Table, totals.Track(w.currentRows(inputs...)))
-	} else {
-		if c.addStatistics(ctx, inputs, totals) {
-			track = untracked
-		}
-		err = w.writeInOrder(ctx, inputs, draft, track)
-	}
-	if err == nil {
-		err = w.shelver.write(ctx, draft, track)
-	}
-	return err
+	return w.shelver.write(ctx, draft, totals.Sum)
 }
 
-// addStatistics adds the stored hashes of the inputs to totals, if they describe exactly the rows that will be written.
-// The new segments are then verified against the old ones, and the rows need no hashing on their way.
-func (c *Comparison) addStatistics(ctx context.Context, inputs []*input, totals *sink.Totals) bool {
-	var infos []*segment.Info
-	files := statsFiles{store: c.req.Store}
+// patch copies the rows of each input to their shelves. It needs no sort, since current segments only lose rows.
+func (c *Comparison) patch(ctx context.Context, inputs []*input, draft *storage.Draft) error {
+	var copies [schema.NumShelves][]storage.Copy
 	for _, in := range inputs {
-		seg := &in.segment
-		staysWhole := in.role != leaving && len(seg.Parts) == 1 && seg.LiveRows() == seg.Rows
-		if !staysWhole {
-			return false
+		marks, err := c.marks.inRange(in.first, in.segment.Rows)
+		if err != nil {
+			return err
 		}
-		info, columns := files.of(ctx, seg)
-		if info == nil || info.Rows != seg.Rows || !slices.EqualFunc(columns, c.req.Table.Columns, isSameColumn) {
-			return false
+		moved := roaring.New()
+		for shelf := range schema.NumShelves {
+			if in.moves[shelf] > 0 {
+				rows := positionsWith(marks, moveTo(shelf))
+				copies[shelf] = append(copies[shelf], storage.Copy{
+					Segment: in.segment, Rows: rows, Partition: shelf.Partition(),
+				})
+				moved.Or(rows)
+			}
 		}
-		infos = append(infos, info)
+		if in.role != leaving {
+			copies[in.shelf] = append(copies[in.shelf], storage.CopyWithout(in.segment, moved))
+		}
 	}
-
-	for _, info := range infos {
-		totals.AddStatistics(info)
-	}
-	return true
+	return draft.Patch(ctx, &storage.Patch{Copies: slices.Concat(copies[:]...)})
 }
 
-func isSameColumn(a, b schema.Column) bool { return a.ID == b.ID && a.Type == b.Type }
+func positionsWith(marks []mark, wanted mark) *roaring.Bitmap {
+	rows := roaring.New()
+	for row, m := range marks {
+		if m == wanted {
+			rows.AddInt(row)
+		}
+	}
+	return rows
+}
 
 // mover reads inputs, and applies their marks.
 type mover struct {
@@ -133,30 +137,6 @@ func (c *Comparison) newMover() *mover {
 func (w *mover) close() {
 	w.open.close()
 	w.shelver.close()
-}
-
-// writeInOrder needs no sort, since current segments only lose rows.
-func (w *mover) writeInOrder(
-	ctx context.Context, inputs []*input, draft *storage.Draft, track func(storage.Stream) storage.Stream,
-) error {
-	streams, partitions := map[string][]storage.Stream{}, map[string][]schema.Value{}
-	for _, in := range inputs {
-		if in.shelf != schema.Current {
-			if _, err := w.currentRows(in)(ctx); err != nil { // there are none, so this shelves all
-				return err
-			}
-			continue
-		}
-		key := schema.PartitionKey(in.segment.Partition)
-		streams[key], partitions[key] = append(streams[key], track(w.currentRows(in))), in.segment.Partition
-	}
-
-	for _, key := range slices.Sorted(maps.Keys(streams)) {
-		if err := draft.WriteStreams(ctx, partitions[key], slices.Values(streams[key])); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // currentRows streams the rows that count, and passes the others to the shelver.

@@ -10,7 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/kernel"
 )
 
-// netChange finds the keys that a statement has really changed, among all those of the segments that it has rewritten.
+// netChange finds the keys that a statement has really changed, among all those of the segments that it has rewritten,
+// unless it has listed them in Rows.Only.
 // Each key belongs to a bucket, to which a row that arrives adds its hash, and from which one that leaves subtracts it.
 // The buckets of unchanged rows end at zero, so an UPDATE of one row in a million leaves about two keys to be ranked.
 // A nil netChange takes every key for changed.
@@ -25,13 +26,14 @@ func (n netChange) mayAffect(key xxh3.Uint128) bool { return n == nil || *n.buck
 
 // findNetChange returns nil unless a statement rewrites rows. It must precede the inputs that stay.
 func (c *Comparison) findNetChange(ctx context.Context, keys *keyHasher) (netChange, error) {
-	if c.req.Cause != Statement || len(c.req.Leaving) == 0 {
+	isUnlisted := func(rows Rows) bool { return rows.Only == nil }
+	if c.req.Cause != Statement || !slices.ContainsFunc(c.req.Leaving, isUnlisted) {
 		return nil, nil
 	}
 
 	var cells []int // a DELETE changes none
 	if c.req.Updates {
-		cells = allColumns(c.req.Table)
+		cells = c.comparedColumns()
 	}
 	net := make(netChange, 1+min(c.rows/2, c.req.Sort.MemoryBytes/64))
 	var hashes []uint64

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/RoaringBitmap/roaring/v2"
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/ingest/slots"
@@ -28,6 +29,8 @@ type keyReader struct {
 	touched keyFilter // the keys that arrive or leave, unless net rules them out
 	several keyFilter // those of them that were met again
 	bounds  *keyRange // of touched
+
+	hasMetRivals bool // a row that stays has one of the keys, and is not out of play
 }
 
 func (c *Comparison) compareKeys(ctx context.Context) error {
@@ -115,12 +118,29 @@ func (c *Comparison) errMissingKey(d *catalog.Delivery) error {
 	return e
 }
 
-// collectStaying reads the segments that are within reach, and may hold one of the keys.
+// collectStaying reads the shelves that can bear on the outcome.
 func (r *keyReader) collectStaying(ctx context.Context) error {
+	switch {
+	case !r.req.KeepsKeys:
+		return r.collectShelves(ctx, func(schema.Shelf) bool { return true })
+	case r.req.Updates: // see keepOriginals
+		return r.collectShelves(ctx, func(s schema.Shelf) bool { return s == schema.Updated })
+	}
+
+	// A DELETE needs current rows only to tell whose earlier versions the shelved ones are; see deleteVersions.
+	err := r.collectShelves(ctx, func(s schema.Shelf) bool { return s != schema.Current })
+	if err != nil || !r.hasMetRivals {
+		return err
+	}
+	return r.collectShelves(ctx, func(s schema.Shelf) bool { return s == schema.Current })
+}
+
+// collectShelves reads the segments that are within reach, and may hold one of the keys.
+func (r *keyReader) collectShelves(ctx context.Context, wanted func(schema.Shelf) bool) error {
 	changing := slices.Concat(r.req.Arriving, r.req.Leaving)
-	leaves := map[[2]schema.ID]bool{}
+	leaves := map[[2]schema.ID]*input{}
 	for _, in := range r.inputs {
-		leaves[[2]schema.ID{in.delivery.ID, in.segment.ID}] = true
+		leaves[[2]schema.ID{in.delivery.ID, in.segment.ID}] = in
 	}
 
 	for _, d := range r.req.Staying {
@@ -133,11 +153,17 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 		// What is superseded stays so when later rows are only added. That is most of a cumulative source.
 		onlyLater := len(r.req.Leaving) == 0 && !r.footprints.isReassigned(d) &&
 			!slices.ContainsFunc(changing, func(rows Rows) bool { return Order(rows.Delivery, d) < 0 })
-		segments := slices.DeleteFunc(r.req.Snapshot.RowsOf(d.ID), func(s schema.Segment) bool {
+		stays := Rows{Delivery: d, Only: map[schema.ID]*roaring.Bitmap{}}
+		stays.Segments = slices.DeleteFunc(r.req.Snapshot.RowsOf(d.ID), func(s schema.Segment) bool {
+			if in := leaves[[2]schema.ID{d.ID, s.ID}]; in != nil && in.only == nil {
+				return true
+			} else if in != nil {
+				stays.Only[s.ID] = roaring.Flip(in.only, 0, uint64(s.Rows))
+			}
 			settled := onlyLater && (s.Shelf() == schema.Superseded || s.Shelf() == schema.Repeated)
-			return settled || leaves[[2]schema.ID{d.ID, s.ID}] || r.lost == nil && r.bounds.rulesOut(ctx, &s)
+			return settled || !wanted(s.Shelf()) || r.lost == nil && r.bounds.rulesOut(ctx, &s)
 		})
-		for _, in := range r.addInputs(Rows{Delivery: d, Segments: segments}, staying) {
+		for _, in := range r.addInputs(stays, staying) {
 			// Two lost months must not keep each other from being sent again.
 			err := r.collectMatches(ctx, in)
 			if loss.Confirmed(err) && d.KeepsDeletions() {
@@ -200,6 +226,7 @@ func (r *keyReader) collectMatches(ctx context.Context, in *input) error {
 		touched := r.touched.mayHaveEach(hashes)
 		for row, h := range hashes {
 			if !isMissing(h) && (touched[row] || r.lost != nil) {
+				r.hasMetRivals = r.hasMetRivals || !isOutOfPlay(in.shelf)
 				r.several.add(h)
 				r.collect(h, b.positions[row], in.shelf == schema.Withdrawn || readsStatus && withdraws[row])
 			}
@@ -216,6 +243,10 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 	}
 
 	ordinary := in.role == arriving && in.shelf == schema.Current
+	tombstone := schema.Deleted
+	if r.req.Updates {
+		tombstone = schema.Updated
+	}
 	return r.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
 		settled, err := r.settled.of(b.positions)
 		if err != nil {
@@ -235,9 +266,13 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 					continue
 				}
 			}
-			if ordinary && !withdraws[row] && !several[row] {
+			switch {
+			case ordinary && !withdraws[row] && !several[row]:
 				r.New++
-			} else if !isMissing(h) {
+			case isMissing(h):
+			case in.only != nil && !several[row]: // as decideStatement would
+				r.move(version{input: in, position: b.positions[row]}, tombstone)
+			default:
 				r.collect(h, b.positions[row], withdraws[row])
 			}
 		}

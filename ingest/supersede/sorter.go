@@ -22,10 +22,9 @@ type tupleSorter struct {
 
 // newTupleSorter gives each sort a quarter of the memory: three run at once, beside the filters of keys.
 func newTupleSorter(cfg sink.Config, width, keys int) *tupleSorter {
-	return &tupleSorter{pending: make([][]int64, width), sorter: extsort.New(extsort.Config{
-		Types: slices.Repeat([]schema.Type{schema.TypeInt64}, width), Keys: []int{0, 1}[:keys],
-		MemoryBytes: cfg.MemoryBytes / 4, Dir: cfg.TempDir, Serial: cfg.Serial,
-	})}
+	cfg.MemoryBytes /= 4
+	sorter := cfg.NewSorter(slices.Repeat([]schema.Type{schema.TypeInt64}, width), []int{0, 1}[:keys])
+	return &tupleSorter{pending: make([][]int64, width), sorter: sorter}
 }
 
 func (s *tupleSorter) add(t tuple) {

@@ -31,7 +31,7 @@ func (w *Writer) WriteDelivery(
 	}
 	defer d.Abort()
 
-	if err := d.Write(ctx, schema.Current, rows); err != nil {
+	if err := d.Write(ctx, rows); err != nil {
 		return nil, err
 	}
 	failpoint.Hit("statement/written")

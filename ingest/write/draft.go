@@ -3,8 +3,6 @@ package write
 import (
 	"context"
 
-	"github.com/assaydb/assay/ingest/exclude"
-	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
@@ -67,26 +65,10 @@ func (w *Writer) Begin(ctx context.Context, spec Spec) (_ *Draft, err error) {
 	return d, nil
 }
 
-// Write screens rows and writes them to a shelf. Rows for schema.Current are partitioned and sorted as the table says,
-// and a row whose status withdraws its result goes to schema.Withdrawn. Rows for another shelf keep their order.
-func (d *Draft) Write(ctx context.Context, shelf schema.Shelf, rows storage.Stream) error {
-	rows = d.Totals.Track(d.WithoutErased(rows))
-	if shelf == schema.Current {
-		return supersede.Write(ctx, d.writer.Sort, d.Files, d.spec.Table, rows)
-	}
-	return d.Files.Write(ctx, shelf.Partition(), rows)
-}
-
-// CopyStored screens the rows of a stored segment, and writes them to a partition, in their order unless sorts is set.
-// A compacted segment mixes sources, so each batch ends with the columns schema.VirtualDeliveryID, schema.RowLineID and
-// schema.VirtualSourceID.
-func (d *Draft) CopyStored(ctx context.Context, partition []schema.Value, rows storage.Stream, sorts bool) error {
-	rows = d.Totals.Track(exclude.FromStored(d.Erased, d.spec.Table, rows, &d.Totals.Excluded))
-	write := func(rows storage.Stream) error { return d.Files.Write(ctx, partition, rows) }
-	if sorts {
-		return sink.SortStored(ctx, d.writer.Sort, d.spec.Table, rows, write)
-	}
-	return write(rows)
+// Write screens rows, and partitions and sorts them as the table says. A row whose status withdraws its result goes to
+// schema.Withdrawn.
+func (d *Draft) Write(ctx context.Context, rows storage.Stream) error {
+	return supersede.Write(ctx, d.writer.Sort, d.Files, d.spec.Table, d.Totals.Track(d.WithoutErased(rows)))
 }
 
 // Verify ends the writing of rows, and returns the segments. It fails unless the rows read back from disk have the

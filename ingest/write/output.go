@@ -17,7 +17,12 @@ type Output struct {
 	Cold        []schema.ID           `json:"cold,omitempty"`
 	Excluded    int64                 `json:"excluded,omitempty"`
 	Reading     pieces.Reading        `json:"reading,omitzero"`
+	Changed     Changed               `json:"changed,omitempty"`
 }
+
+// Changed has, by segment, the positions of the rows that a statement has deleted or changed there, so that only their
+// keys need be compared. Each is a serialized roaring.Bitmap.
+type Changed map[schema.ID][]byte
 
 // OutputOf lists sealed files.
 func OutputOf(t *schema.Table, sealed *storage.Sealed) Output {
@@ -31,7 +36,7 @@ func OutputOf(t *schema.Table, sealed *storage.Sealed) Output {
 
 // Public implements pieces.Confidential.
 func (o Output) Public() any {
-	o.Reading.Warnings = nil
+	o.Reading.Warnings, o.Changed = nil, nil // the latter would only spare a resumed job some reading
 	return o
 }
 
@@ -44,6 +49,12 @@ func (o *Output) Add(later Output) {
 	o.Segments = append(o.Segments, later.Segments...)
 	o.Files = append(o.Files, later.Files...)
 	o.Cold = append(o.Cold, later.Cold...)
+	for id, rows := range later.Changed {
+		if o.Changed == nil {
+			o.Changed = Changed{}
+		}
+		o.Changed[id] = rows
+	}
 	o.Excluded += later.Excluded
 	o.ColumnBytes = later.ColumnBytes // the last piece describes the whole
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/extsort"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -13,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // rewrite is one job: it copies the rows of some segment groups into new segments.
@@ -236,7 +236,7 @@ func (r *segmentSource) Close() {
 // addChecksums adds a batch to the totals that the output must match.
 func (w *rewrite) addChecksums(b *batch.Batch) {
 	for i := range w.hashes {
-		sum, nulls := convert.Hash(b.Cols[i])
+		sum, nulls := segment.Hash(b.Cols[i])
 		w.hashes[i].Add(sum)
 		w.nulls[i] += nulls
 	}

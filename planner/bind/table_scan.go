@@ -42,8 +42,8 @@ func (b *tableBinder) newScan(
 	withSubject := b.namesSubject(t, a)
 
 	s, sc := fullScan(t, alias)
-	if name.WithLines {
-		addLines(s, sc, alias)
+	if name.WithPositions {
+		addPositions(s, sc, alias)
 	}
 	s.RowFilter, s.Version = a.RowFilter, b.catalog.version
 	b.totals.recordScan(s, a, b.catalog.borrowed)
@@ -81,13 +81,14 @@ func (b *tableBinder) newScan(
 	return hideCarried(p, sc, t, rewritten || a.AsList), sc, nil
 }
 
-// LineColumn is the carried column schema.RowLineID of a table that is read with sqlparse.TableName.WithLines.
-const LineColumn = "/line/"
+// PositionColumn is the carried column schema.RowPositionID of a table that is read with
+// sqlparse.TableName.WithPositions.
+const PositionColumn = "/position/"
 
-func addLines(scan *logical.Scan, s *scope, alias string) {
-	scan.Columns = append(scan.Columns, schema.RowLineID)
+func addPositions(scan *logical.Scan, s *scope, alias string) {
+	scan.Columns = append(scan.Columns, schema.RowPositionID)
 	scan.Output++
-	s.addColumn(alias, LineColumn, schema.TypeInt64, true)
+	s.addColumn(alias, PositionColumn, schema.TypeInt64, true)
 	s.cols[len(s.cols)-1].denied = true
 }
 

@@ -396,11 +396,10 @@ func (t *Tracer) PlaceUpdate(
 	return p, slices.ContainsFunc(l.strands, func(s strand) bool { return s.loose }), gaps, err
 }
 
-// StoreUpdate applies the result of PlaceUpdate to a plan of the same form, and drops that plan's last column.
+// StoreUpdate applies the result of PlaceUpdate to a plan of the same form.
 func (t *Tracer) StoreUpdate(into *schema.Table, rows logical.Node, cargo Cargo, p Placement) logical.Node {
 	cargo.updated = len(into.Columns)
-	l := t.newLoom(rows, cargo, true)
-	return logical.SelectColumns(l.write(into, p), logical.Ordinals(0, l.width-1))
+	return t.newLoom(rows, cargo, true).write(into, p)
 }
 
 // HasPatients reports whether some row of a plan stems from a single patient.

@@ -94,8 +94,8 @@ type TableName struct {
 	AsOf                  *AsOf   // nil for the current version
 	Sample                *Sample // nil for all rows
 
-	Rewritten bool // UPDATE or DELETE reads it to store it anew; no SQL text sets this
-	WithLines bool // with Rewritten: the line of each row is read too
+	Rewritten     bool // UPDATE or DELETE reads it to store it anew; no SQL text sets this
+	WithPositions bool // with Rewritten: the position of each row is read too
 }
 
 // AsOf selects a past version of a table by catalog index or, if Time is set, by timestamp.

@@ -17,7 +17,9 @@ func (r *reader) beginPage(rows int) (bool, error) {
 	verdict := matchAll
 	clear(r.passed)
 	var err error
-	if !r.unit.allMatch {
+	if !s.wantsAnyOf(r.firstRow(), int64(rows)) {
+		verdict = matchNone
+	} else if !r.unit.allMatch {
 		verdict, err = r.matchPage(rows)
 	}
 	if err == nil && verdict != matchNone && s.top != nil {

@@ -82,7 +82,7 @@ func (s *tableScan) pruneRowGroups(ctx context.Context, f *segmentFile, counts *
 		if !f.allMatch {
 			verdict = s.matchRowGroup(f, g, rows)
 		}
-		if verdict != matchNone && !f.groupMissesDeliveries(g) {
+		if verdict != matchNone && !f.groupMissesDeliveries(g) && s.wantsAnyOf(first, rows) {
 			units = append(units, &workUnit{file: f, group: g, firstRow: first, allMatch: verdict == matchAll})
 		}
 		first += rows

@@ -49,6 +49,7 @@ type reader struct {
 
 	cols     []*batch.Vector
 	live     []int32
+	placed   []int32 // see selectByPosition
 	liveness liveness
 	out      batch.Batch
 	gatherer gatherer
@@ -286,6 +287,7 @@ func (r *reader) selectRows(lo, hi int) ([]int32, error) {
 		return nil, err
 	}
 
+	sel = r.selectByPosition(lo, hi, sel)
 	r.refreshTopN()
 	if sel, err = r.applyHints(r.top.early, lo, hi, sel); err != nil {
 		return nil, err

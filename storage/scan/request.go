@@ -4,6 +4,8 @@ import (
 	"context"
 	"iter"
 
+	"github.com/RoaringBitmap/roaring/v2"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -18,6 +20,8 @@ type Request struct {
 	Filter   expr.Expr     // predicate over Columns, by ordinal; nil selects all rows
 	Segments []schema.Segment
 	Ordinal  []int32 // high bits of RowPositionID for each segment; nil counts from 0
+	// Rows has the positions of the only rows to be read, in a scan of one segment. nil reads them all.
+	Rows *roaring.Bitmap
 	// Source yields up to SourceCount more segments, lazily, after those in Segments.
 	Source         iter.Seq[*schema.Segment]
 	SourceCount    int64

@@ -15,11 +15,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parquet-go/parquet-go"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"github.com/assaydb/assay/storage/testtier"
-	"github.com/parquet-go/parquet-go"
 )
 
 // rivalDir finds the installed rivals or skips.
@@ -180,6 +181,47 @@ func TestRivalsReadSegments(t *testing.T) {
 				checkRivalValues(t, dir, engine, path, table, cols)
 			})
 		}
+	}
+}
+
+// patchOf copies the chunks of a file as bytes, except for one column of each row group, which it encodes anew.
+func patchOf(t *testing.T, path string, table *schema.Table, cols []*batch.Vector) string {
+	original, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	f := open(t, original)
+	w := segment.NewWriter(&out, segment.Options{Table: table, ID: schema.ID{3}, PageRows: 1000, RowGroupRows: 5000})
+	w.BeginPatch()
+	for group, first := 0, 0; group < f.RowGroups(); group++ {
+		chunks, rows := map[uint32]*segment.StoredChunk{}, int(f.RowGroupRows(group))
+		for _, id := range slices.Delete(w.Copyable(f, group), 3*group, 3*group+1) {
+			if chunks[id], err = f.ReadChunk(t.Context(), group, id); err != nil {
+				t.Fatal(err)
+			}
+		}
+		all := &batch.Batch{Len: cols[0].Len, Cols: cols}
+		if err := errors.Join(w.CopyChunks(chunks, rows, nil), w.Write(all.Slice(first, first+rows))); err != nil {
+			t.Fatal(err)
+		}
+		first += rows
+	}
+	if _, err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, out.Bytes(), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestRivalsReadPatchedSegments(t *testing.T) {
+	dir := rivalDir(t)
+	path, table, cols := rivalFile(t, schema.CodecZstd, 11_000)
+	path = patchOf(t, path, table, cols)
+	for _, engine := range []string{"duckdb", "clickhouse"} {
+		checkRivalValues(t, dir, engine, path, table, cols)
 	}
 }
 

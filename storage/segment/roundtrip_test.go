@@ -6,12 +6,13 @@ import (
 	"reflect"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"github.com/assaydb/assay/storage/storagetest"
-	"pgregory.net/rapid"
 )
 
 // columnTypes are the types that a table can store.
@@ -53,7 +54,7 @@ func write(t require, table *schema.Table, opt segment.Options, batches ...*batc
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := info.ReadBack(context.Background(), open(t, buf.Bytes()), 1); err != nil {
+	if err := info.ReadBack(context.Background(), open(t, buf.Bytes()), 1, nil); err != nil {
 		t.Fatal(err)
 	}
 

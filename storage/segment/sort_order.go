@@ -80,6 +80,15 @@ func (o *orderCheck) observe(cols []*batch.Vector, rows int) {
 	}
 }
 
+// assume stands in for observe if the rows are copied from a file that declares an order, given as ordinals.
+func (o *orderCheck) assume(declared []int) {
+	n := 0
+	for n < min(len(o.columns), len(declared)) && o.columns[n] == declared[n] {
+		n++
+	}
+	o.columns, o.last = o.columns[:n], o.last[:min(n, len(o.last))]
+}
+
 // keepTies compares some rows with their predecessors, and keeps those that are equal.
 func keepTies(v *batch.Vector, rows []int32) (ties []int32, ascends bool) {
 	if v.Enc == batch.Const {

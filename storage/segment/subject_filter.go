@@ -10,13 +10,14 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 	"github.com/assaydb/assay/storage/subject"
 	"github.com/assaydb/assay/storage/wire"
-	"github.com/zeebo/xxh3"
 )
 
 // The filter of subjects says which people a segment may hold. It is a blocked Bloom filter (Putze, Sanders and
@@ -83,7 +84,7 @@ func ProbeOf(v schema.Value) uint64 {
 
 // collectSubjects notes the subjects of the buffered row group, if c is their column.
 func (s *Writer) collectSubjects(c *columnBuffer) {
-	if s.opt.SubjectFilter == 0 || c.ID != s.opt.SubjectFilter {
+	if s.opt.SubjectFilter == 0 || c.ID != s.opt.SubjectFilter || s.storedFilter != nil {
 		return
 	}
 	if c.dictEncoded {
@@ -118,6 +119,13 @@ func (s *Writer) addSubjects(c *columnBuffer, values batch.Vector) {
 func (s *Writer) writeSubjectFilter() error {
 	if s.opt.SubjectFilter == 0 {
 		return nil
+	}
+
+	if stored := s.storedFilter; stored != nil {
+		s.index.subjects = stored.ref
+		s.index.subjects.offset = s.out.n
+		_, err := s.out.Write(stored.blocks)
+		return err
 	}
 
 	var probes []int64
@@ -170,10 +178,25 @@ func (f *File) ReadSubjectFilter(ctx context.Context, probes []uint64) (admits f
 		first, last = min(first, r.blockOf(probe)), max(last, r.blockOf(probe))
 	}
 
+	blocks, err := f.readFilterBlocks(ctx, first, last)
+	return func(probe uint64) bool {
+		block := blocks[(r.blockOf(probe)-first)*r.stride():]
+		for at, mask := range r.bitsOf(probe) {
+			if block[at]&mask == 0 {
+				return false
+			}
+		}
+		return true
+	}, err
+}
+
+// readFilterBlocks reads and verifies the blocks of the filter of subjects from first to last.
+func (f *File) readFilterBlocks(ctx context.Context, first, last int64) ([]byte, error) {
+	r := &f.index.subjects
 	view := f.ReadAhead(ctx)
 	defer view.Stop()
 	blocks := make([]byte, (last-first+1)*r.stride())
-	err := guard(f.fileLocation(), func() error {
+	return blocks, guard(f.fileLocation(), func() error {
 		if err := readAt(view.r, blocks, r.offset+first*r.stride()); err != nil {
 			return err
 		}
@@ -184,16 +207,6 @@ func (f *File) ReadSubjectFilter(ctx context.Context, probes []uint64) (admits f
 		}
 		return nil
 	})
-
-	return func(probe uint64) bool {
-		block := blocks[(r.blockOf(probe)-first)*r.stride():]
-		for at, mask := range r.bitsOf(probe) {
-			if block[at]&mask == 0 {
-				return false
-			}
-		}
-		return true
-	}, err
 }
 
 // indexBytesKey names the size of the index near the end of the Parquet footer. With it, opening a file takes two

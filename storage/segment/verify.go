@@ -22,7 +22,7 @@ import (
 // column in Columns and the row count.
 func (f *File) HashColumns(ctx context.Context, parallel int) ([]schema.ColumnHash, int64, error) {
 	columns := make([]ColumnStats, len(f.index.columns))
-	if err := f.hashColumns(ctx, parallel, columns); err != nil {
+	if err := f.hashColumns(ctx, parallel, columns, nil); err != nil {
 		return nil, 0, err
 	}
 
@@ -34,18 +34,24 @@ func (f *File) HashColumns(ctx context.Context, parallel int) ([]schema.ColumnHa
 }
 
 // ReadBack decodes every page of the file that in describes, and sets each column's Hash and Distinct. The caller
-// compares the hashes with those of its input; hashing in the Writer as well would prove nothing more.
-func (in *Info) ReadBack(ctx context.Context, f *File, parallel int) error {
+// compares the hashes with those of its input, unless the file is a patch: that is compared with want here.
+func (in *Info) ReadBack(ctx context.Context, f *File, parallel int, want *Expected) error {
 	if f.index.rows != in.Rows {
 		return errs.New(errs.Corrupt, "read-back", "segment %s has %d rows, %d were written",
 			f.index.segment, f.index.rows, in.Rows)
 	}
 
 	columns := make([]ColumnStats, len(f.index.columns)) // with _delivery and the labels
-	if err := f.hashColumns(ctx, parallel, columns); err != nil {
+	if err := f.hashColumns(ctx, parallel, columns, want); err != nil {
 		return err
 	}
 	for i := range in.Columns {
+		if known := want.knownStats(i); known != nil {
+			columns[i] = *known
+		} else if want != nil && want.input[i] != want.readBack[i] {
+			return errs.New(errs.Corrupt, "read-back", "segment %s: column %q differs from what was written",
+				f.index.segment, f.index.columns[i].Name)
+		}
 		in.Columns[i].Hash = columns[i].Hash
 		if len(in.Columns) <= wideTableColumns {
 			in.Columns[i].Distinct = columns[i].Distinct
@@ -54,21 +60,33 @@ func (in *Info) ReadBack(ctx context.Context, f *File, parallel int) error {
 	return nil
 }
 
-// hashColumns sets Hash and Distinct of each column. Neither depends on the order of the chunks.
-func (f *File) hashColumns(ctx context.Context, parallel int, columns []ColumnStats) error {
+// hashColumns sets Hash and Distinct of each column. Neither depends on the order of the chunks. Of a column whose
+// statistics want knows, it only verifies the checksums. want may be nil.
+func (f *File) hashColumns(ctx context.Context, parallel int, columns []ColumnStats, want *Expected) error {
 	if f.index.rows < parallelRows {
 		parallel = 1
 	}
 
 	var next atomic.Int64
 	var mu sync.Mutex
-	add := func(column *ColumnStats, h *chunkHasher) {
+	verify := func(h *chunkHasher, chunk int) error {
+		group, column := chunk/len(columns), chunk%len(columns)
+		if want.knownStats(column) != nil {
+			_, err := f.ReadChunk(ctx, group, f.index.columns[column].ID)
+			return err
+		}
+		err := h.hash(f, group, column)
+
 		mu.Lock()
 		defer mu.Unlock()
-		column.Hash.Add(h.sum)
+		columns[column].Hash.Add(h.sum)
 		if h.hasValues {
-			column.Distinct.Merge(h.distinct)
+			columns[column].Distinct.Merge(h.distinct)
 		}
+		if want != nil && !want.copied[chunk] {
+			want.readBack[column].Add(h.sum)
+		}
+		return err
 	}
 
 	group, ctx := errgroup.WithContext(ctx)
@@ -81,10 +99,9 @@ func (f *File) hashColumns(ctx context.Context, parallel int, columns []ColumnSt
 				if err := ctx.Err(); err != nil {
 					return err
 				}
-				if err := h.hash(f, i/len(columns), i%len(columns)); err != nil {
+				if err := verify(h, i); err != nil {
 					return err
 				}
-				add(&columns[i%len(columns)], h)
 			}
 			return nil
 		}))

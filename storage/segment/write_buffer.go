@@ -35,6 +35,7 @@ type columnBuffer struct {
 	remap       []int32           // code in source -> code in dict; -1 if not yet seen
 	source      *batch.Dictionary // the input dictionary
 
+	stored  *StoredChunk  // set if the chunk is copied; its rows are then only counted
 	out     []byte        // the encoded chunk
 	summary columnSummary // over the whole file
 }
@@ -44,7 +45,7 @@ func (c *columnBuffer) reset() {
 		c.spareValid = c.valid
 	}
 	c.hadDict = len(c.codes) > 0
-	c.rows, c.valid, c.codes, c.source = 0, nil, c.codes[:0], nil
+	c.rows, c.valid, c.codes, c.source, c.stored = 0, nil, c.codes[:0], nil, nil
 	c.dictEncoded = encoding.PhysicalOf(c.Type) != encoding.Bool && c.plainFor == 0 // booleans take only one bit anyway
 	if c.ID == schema.RowLineID {                                                   // lines never repeat
 		c.dictEncoded = false
@@ -69,6 +70,10 @@ func (c *columnBuffer) memBytes() int64 {
 
 // appendRows appends rows [lo, hi) of v, which must not be run-length encoded.
 func (c *columnBuffer) appendRows(v *batch.Vector, lo, hi int, dense *encoding.Compactor) {
+	if c.stored != nil {
+		c.rows += hi - lo
+		return
+	}
 	c.appendValid(v, lo, hi)
 	if v.Enc != batch.Flat {
 		c.internPending()

@@ -98,6 +98,9 @@ func (s *Writer) markSlices() {
 	key := s.columns[lead]
 	key.shrink()
 	sliced := key.dictEncoded && key.dict.Len() > 2 // the first and the last may go on in other row groups
+	if key.stored != nil {
+		sliced = key.stored.chunk.Entries > 2
+	}
 	for _, c := range s.columns {
 		c.readInSlices = sliced && c != key
 	}

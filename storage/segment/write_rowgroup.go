@@ -7,9 +7,10 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/panics"
-	"github.com/zeebo/xxh3"
 )
 
 // encodedColumn is one column of a row group, ready to be written; its chunk's bytes are in the column.
@@ -27,10 +28,14 @@ func (s *Writer) flush() error {
 		return errs.New(errs.Internal, "segment-too-large", "segment %s has %d row groups, which is the maximum",
 			s.opt.ID, maxRowGroups)
 	}
+	if rows := s.columns[0].rows; s.copyRows != 0 && s.copyRows != rows {
+		return fmt.Errorf("BUG: segment %s: %d rows stand beside copied chunks of %d", s.opt.ID, rows, s.copyRows)
+	}
 	if err := s.writeMagic(); err != nil {
 		return err
 	}
 
+	s.copyRows = 0
 	s.peakBytes = max(s.peakBytes, s.memBytes())
 	s.markSlices()
 	g := rowGroup{rows: int64(s.columns[0].rows), chunks: make([]*chunk, 0, len(s.columns))}
@@ -139,6 +144,10 @@ const (
 
 // encodeColumn encodes one column and its bloom filter.
 func (e *chunkEncoder) encodeColumn(c *columnBuffer) (out encodedColumn) {
+	if c.stored != nil {
+		c.out = c.stored.pages
+		return c.stored.encodedColumn
+	}
 	if out.chunk, out.err = e.encode(c); out.err != nil {
 		return out
 	}
@@ -174,6 +183,9 @@ func (s *Writer) finishChunk(c *columnBuffer, e *encodedColumn) error {
 		}
 	}
 
+	if s.expected != nil {
+		s.expected.copied = append(s.expected.copied, c.stored != nil)
+	}
 	c.summary.addChunk(e.chunk)
 	c.reset()
 	return nil

@@ -33,6 +33,11 @@ type Writer struct {
 	err      error                 // sticky; the file is unusable after a failure
 
 	peakBytes int64 // of the largest row group that was buffered
+
+	// These are for a patch; see write_copy.go.
+	expected     *Expected
+	copyRows     int           // of the buffered row group, if it has copied chunks
+	storedFilter *StoredFilter // replaces subjects
 }
 
 // hashingWriter counts and hashes the bytes written to the file.
@@ -101,7 +106,7 @@ func (s *Writer) Checksum() xxh3.Uint128 { return s.out.quick.Sum128() }
 func (s *Writer) Reset(w io.Writer, id schema.ID) {
 	s.opt.ID, s.err = id, nil
 	s.order.reset(s.opt.Table)
-	s.subjects = nil
+	s.subjects, s.expected, s.copyRows, s.storedFilter = nil, nil, 0, nil
 	s.setFile(w)
 	s.index = &index{
 		segment:  id,
@@ -137,23 +142,37 @@ func (s *Writer) Write(b *batch.Batch) error {
 		return err
 	}
 
-	s.order.observe(cols, b.Len)
+	if s.copyRows > 0 && s.columns[0].rows+b.Len > s.copyRows {
+		if err := s.endRowGroup(); err != nil {
+			return err
+		}
+	}
+	if s.copyRows == 0 {
+		s.order.observe(cols, b.Len)
+	}
+	s.hashInput(cols)
+
 	for lo := 0; lo < b.Len; {
 		hi := s.stepEnd(cols, lo, b.Len)
 		for i, v := range cols {
 			s.columns[i].appendRows(v, lo, hi, &s.dense)
 		}
 		lo = hi
-		if s.columns[0].rows >= s.opt.RowGroupRows || s.outOfMemory() {
-			if s.err = s.beginSpool(); s.err != nil {
-				return s.err
-			}
-			if s.err = s.flush(); s.err != nil {
-				return s.err
+		if s.copyRows == 0 && (s.columns[0].rows >= s.opt.RowGroupRows || s.outOfMemory()) {
+			if err := s.endRowGroup(); err != nil {
+				return err
 			}
 		}
 	}
 	return nil
+}
+
+// endRowGroup writes the buffered rows, which more may follow.
+func (s *Writer) endRowGroup() error {
+	if s.err = s.beginSpool(); s.err == nil {
+		s.err = s.flush()
+	}
+	return s.err
 }
 
 // inputs checks the batch against the table and supplies _delivery and the labels.

@@ -151,6 +151,9 @@ func (c *Config) setDefaults() {
 	if c.Keys == 0 {
 		c.Keys = max(1, c.Rows*2/3)
 	}
+	if c.Track == "load" {
+		c.Flags = append([]string{"--inbox-roots", c.writesDir()}, c.Flags...)
+	}
 	if c.Track == hospitalsTrack {
 		c.Hospitals.Count = cmp.Or(c.Hospitals.Count, max(minHospitals, int(c.Rows/rowsPerHospital)))
 		isNoRival := func(name string) bool { return name == workload.Assay || c.Hospitals.skips(stepQuestions) }
@@ -166,7 +169,9 @@ func (c *Config) newEngines() (engines []engine.Engine, missing map[string]strin
 		dir := fmt.Sprintf("%s/engines/%s", c.Work, name)
 		switch {
 		case name == workload.Assay:
-			engines = append(engines, &engine.Assay{Binary: c.Binary, Dir: dir, Threads: c.Threads, Flags: c.Flags})
+			engines = append(engines, &engine.Assay{
+				Binary: c.Binary, Dir: dir, Threads: c.Threads, Flags: c.Flags, MySQL: c.Track == "load",
+			})
 		case c.Modules == "":
 			missing[name] = c.NoRivals
 		case name == workload.DuckDB:

@@ -2,7 +2,9 @@ package contest
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -52,13 +54,12 @@ func (r *runner) loadInput(ctx context.Context, m loadCase) (loadInput, error) {
 	return loadInput{t, files[t.Name], cfg.Rows}, err
 }
 
-// runLoadTrack times how long Assay takes to make a CSV durable, verified and queryable, against DuckDB's COPY to
-// Parquet (neither fsynced nor read back) and ClickHouse's INSERT.
+// runLoadTrack times how long Assay takes to make a write durable, verified and queryable.
 func (r *runner) runLoadTrack(ctx context.Context) error {
-	r.result.About = "One CSV: Assay until it is durable, verified and can be queried; DuckDB's COPY to Parquet with " +
-		"its defaults, not synced; ClickHouse's INSERT into a MergeTree, which in L07 and L08 is a " +
-		"ReplacingMergeTree."
-	r.result.Cold = "not measured: the CSV is in the page cache"
+	r.result.About = "Loads and changes: Assay until they are durable, verified and can be queried; DuckDB's COPY to " +
+		"Parquet with its defaults, not synced, and its changes to a table; ClickHouse's MergeTree, or its " +
+		"ReplacingMergeTree in place of the recommended table."
+	r.result.Cold = "not measured: the files are in the page cache"
 	for _, e := range r.engines {
 		r.engineReport(e).IdleBytes, _ = engine.Memory(e.PID())
 	}
@@ -66,7 +67,7 @@ func (r *runner) runLoadTrack(ctx context.Context) error {
 	if err := r.measurePlainLoads(ctx); err != nil {
 		return err
 	}
-	return r.measureKeyedLoads(ctx)
+	return errors.Join(r.measureWrites(ctx), os.RemoveAll(r.cfg.writesDir()))
 }
 
 func (r *runner) measurePlainLoads(ctx context.Context) error {

@@ -22,6 +22,12 @@ func Run(ctx context.Context, cfg Config) (result *report.Result, err error) {
 		return nil, fmt.Errorf("clear the engines' directories: %w", err)
 	}
 
+	if cfg.Track == "load" { // the node needs the root of its inboxes
+		if err := errors.Join(os.RemoveAll(cfg.writesDir()), os.MkdirAll(cfg.writesDir(), 0o755)); err != nil {
+			return nil, err
+		}
+	}
+
 	began := time.Now()
 	cfg.setDefaults()
 	result = &report.Result{

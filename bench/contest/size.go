@@ -128,6 +128,7 @@ type sizedPlatform struct {
 	sentFiles           int // of results
 	sentRows, sentBytes int64
 	rollups             api.RollupStatus // after the latest change
+	tablesMade          int              // by the cases of the load track
 }
 
 func (r *runner) newSizedPlatform(e *engine.Assay, labs datagen.Laboratories) *sizedPlatform {
@@ -213,7 +214,10 @@ func (p *sizedPlatform) createFromSample(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return p.createFrom(ctx, sample)
+}
 
+func (p *sizedPlatform) createFrom(ctx context.Context, sample string) error {
 	// The rivals read times in UTC.
 	cmd := exec.CommandContext(ctx, p.Binary, "table", "create", "labs", "--from", sample, "--time-zone", "UTC")
 	cmd.Env = append(os.Environ(), "ASSAY_URL="+p.URL(), "ASSAY_TOKEN="+p.administrator)

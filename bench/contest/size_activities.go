@@ -56,7 +56,7 @@ func (p *sizedPlatform) measureAfterChanges(ctx context.Context) error {
 	}
 
 	optOut := fmt.Sprintf("INSERT INTO opt_outs (source, patient) VALUES ('%s', '%s')",
-		next.Source(), p.labs.FrequentPatient())
+		next.Source(), p.labs.Patient(0))
 	follow := func() error { return cmp.Or(p.send(ctx, p.administrator, statement(optOut)), p.awaitRollups(ctx)) }
 	if err := p.measure("load", "one more opt-out", follow); err != nil {
 		return err

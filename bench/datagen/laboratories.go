@@ -7,6 +7,7 @@ import (
 	"io"
 	"iter"
 	"math/rand/v2"
+	"strings"
 	"time"
 )
 
@@ -98,8 +99,22 @@ func (l Laboratories) OptOuts() []byte {
 	return text
 }
 
-// FrequentPatient returns the number of a patient who is not among the OptOuts.
-func (Laboratories) FrequentPatient() string { return patientNumber(0) }
+// Patient returns the number of a hospital's n-th patient. Every 53rd is chronically ill, and has many results.
+// The first is not among the OptOuts.
+func (Laboratories) Patient(n uint64) string { return patientNumber(n) }
+
+// FirstResult returns the number of the first hospital's first result.
+func (l Laboratories) FirstResult() string {
+	for s := range l.samples(Delivery{}) {
+		return strings.TrimSuffix(string(coded(nil, "R", s.firstResult, 9)), ",")
+	}
+	return ""
+}
+
+// WriteNewResults writes some deliveries as one file, without their amendments.
+func (l Laboratories) WriteNewResults(w io.Writer, all ...Delivery) error {
+	return l.write(w, false, all, func(d Delivery, s labSample) bool { return !s.taken.Before(d.Start()) })
+}
 
 // WriteDelivery writes the file that a hospital sends.
 func (l Laboratories) WriteDelivery(w io.Writer, d Delivery) error {

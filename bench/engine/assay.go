@@ -25,10 +25,13 @@ type Assay struct {
 	Dir     string
 	Threads int
 	Flags   []string // extra flags for assay serve
+	MySQL   bool     // it also serves MySQL clients
 
 	server *server
 	client *client.Client
 	token  string
+
+	mysqlAddress string
 }
 
 // Name is workload.Assay.
@@ -48,6 +51,12 @@ func (a *Assay) Start(ctx context.Context) error {
 		"--threads", fmt.Sprint(a.Threads), "--query-timeout", "1h", "--log-level", "warn",
 	}
 	var err error
+	if a.MySQL {
+		if a.mysqlAddress, err = freeAddress(ctx); err != nil {
+			return err
+		}
+		args = append(args, "--mysql", a.mysqlAddress)
+	}
 	if a.server, err = startServer(ctx, a.Binary, append(args, a.Flags...)); err != nil {
 		return err
 	}

@@ -62,13 +62,6 @@ func (c *ClickHouse) load(t workload.Table, files []string, opts LoadOptions) er
 	return c.Insert(t, files, opts)
 }
 
-// CreateReplacing creates a table in which a row replaces an earlier one with the same key and sort key, once their
-// parts are merged.
-func (c *ClickHouse) CreateReplacing(t workload.Table, key string) error {
-	return c.Exec(fmt.Sprintf("CREATE TABLE %s (%s) ENGINE = ReplacingMergeTree ORDER BY (%s, %s)",
-		t.Name, t.ClickHouseColumns(), strings.Join(t.OrderBy, ", "), key))
-}
-
 // CreateSynced creates a sorted table whose inserts are on the disk before they return, as Assay's loads are.
 func (c *ClickHouse) CreateSynced(t workload.Table) error {
 	return c.Exec(fmt.Sprintf("CREATE TABLE %s (%s) ENGINE = MergeTree ORDER BY (%s) "+

@@ -69,12 +69,7 @@ func (d *DuckDB) csv(t workload.Table, files []string, opts LoadOptions) (string
 		return fmt.Sprintf("read_csv([%s])", strings.Join(paths, ", ")), nil
 	}
 
-	types := make([]string, len(t.Columns))
-	for i, c := range t.Columns {
-		types[i] = fmt.Sprintf("%s: %s", sqlString(c.Name), sqlString(c.Type))
-	}
-	return fmt.Sprintf("read_csv([%s], header = true, columns = {%s})",
-		strings.Join(paths, ", "), strings.Join(types, ", ")), nil
+	return fmt.Sprintf("read_csv([%s], header = true, columns = %s)", strings.Join(paths, ", "), t.DuckDBTypes()), nil
 }
 
 // WriteParquet has DuckDB copy CSV files to one Parquet file with its defaults and the given options, like ",

@@ -27,6 +27,15 @@ func (t Table) DuckDBColumns() string {
 	return t.list(func(c Column) string { return c.Type })
 }
 
+// DuckDBTypes returns the columns as the functions that read files take them.
+func (t Table) DuckDBTypes() string {
+	types := make([]string, len(t.Columns))
+	for i, c := range t.Columns {
+		types[i] = fmt.Sprintf("'%s': '%s'", c.Name, c.Type)
+	}
+	return "{" + strings.Join(types, ", ") + "}"
+}
+
 // ClickHouseColumns returns the column list for ClickHouse's CREATE TABLE.
 func (t Table) ClickHouseColumns() string { return t.list(Column.clickHouseType) }
 

@@ -10,12 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/bench/contest"
 	"github.com/assaydb/assay/bench/report"
 	"github.com/assaydb/assay/bench/rival"
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
-	"github.com/spf13/cobra"
 )
 
 type rivalFlags struct {
@@ -61,9 +62,10 @@ Tracks:
                file is compared with ClickHouse's synced INSERT. 32 analysts open the pages of
                different tests. Also reports the CPU time of deliveries early and late and of an
                idle node, and memory and disk; takes 20 to 30 minutes
-  load         time until a CSV is durable, verified and queryable, against DuckDB's COPY to Parquet
-               (L01 to L03 LabBench, L04 wide, L05 untuned, L06 long data; L07 a first month and
-               L08 an amending one in the recommended table, which has a key and is sorted)
+  load         time until a write is durable, verified and queryable. L01 to L06 load one CSV (LabBench,
+               wide, untuned and long data). L07 to L17 load a hospital's month in each format and by
+               each way in, and C01 to C11 change, copy and compact it. Those go to the recommended
+               table; L07p is L07 for a plain table, L07s for a month of 10,000 rows, and L07ps both
 
 A ratio is the fastest rival's best hot time divided by Assay's. Times below 3 ms count as equal,
 and ratios are capped at 10 in means.`,

@@ -86,9 +86,10 @@ func (s site) expectStudyTables(prefix string, want int) {
 }
 
 const (
-	copyOfLabs     = "CREATE TABLE study_g.extract_x_labs"
-	checksumOfLabs = "SELECT * FROM study_g.extract_x_labs"
-	extractedRows  = "SELECT (SELECT COUNT(*) FROM study_g.extract_x_labs), COUNT(*) FROM study_g.extract_x_visits"
+	copyOfLabs    = "CREATE TABLE study_g.extract_x_labs"
+	countOfLabs   = "COUNT(*) FROM study_g.extract_x_labs"
+	lastCount     = "COUNT(*) FROM study_g.extract_x_deliveries"
+	extractedRows = "SELECT (SELECT COUNT(*) FROM study_g.extract_x_labs), COUNT(*) FROM study_g.extract_x_visits"
 )
 
 // deliverMore gives P1 another row in both tables, and brings P2 into a renewed cohort.
@@ -120,8 +121,8 @@ func TestExtractJobMeetsChanges(t *testing.T) {
 			s.must(s.as("sam").approve())
 		}, "8,3"},
 		{"end", copyOfLabs, end, ""},
-		{"late end", "SELECT * FROM study_g.extract_x_deliveries", end, ""},
-		{"dropped user", checksumOfLabs, sql("DROP USER mo"), ""},
+		{"late end", lastCount, end, ""},
+		{"dropped user", countOfLabs, sql("DROP USER mo"), ""},
 		{"struck member", copyOfLabs, func(s site, spec study.Spec) {
 			spec.Members = []string{"dana"}
 			s.as("dana").apply(spec)
@@ -169,7 +170,7 @@ func (s site) driveJobs() (stop func()) {
 }
 
 func TestExtractJobResumesAtItsMoment(t *testing.T) {
-	for _, before := range []string{copyOfLabs, "SELECT * FROM study_g.extract_x_deliveries"} {
+	for _, before := range []string{copyOfLabs, lastCount} {
 		s, _ := openQuietSite(t, nil).withStudyOfTwoTables()
 		dana := s.as("dana")
 		want, err := s.studies().Keep(dana.ctx, "g", "direct")
@@ -187,7 +188,9 @@ func TestExtractJobResumesAtItsMoment(t *testing.T) {
 		j, _ := s.node.Pieces().Get(id)
 		s.must(json.Unmarshal(j.Result, &got))
 		for i, part := range want.Parts {
-			if got.Parts[i].SHA256 != part.SHA256 {
+			rows := func(p study.Part) string { return "SELECT * FROM " + p.Table }
+			dana.expect(rows(got.Parts[i]), dana.sql(rows(part)).rows, "")
+			if got.Parts[i].Rows != part.Rows {
 				t.Errorf("got %+v, want %+v", got.Parts[i], part)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
@@ -16,19 +17,14 @@ import (
 )
 
 // writePart writes a table as CSV. Its rows are sorted, so the same rows give the same checksum.
-// The query timeout does not apply, or a large extract could be kept but not downloaded. progress may be nil.
-func (s Studies) writePart(
-	ctx context.Context, w io.Writer, part *Part, progress func(rows int) error,
-) (rows int64, sum string, _ error) {
+// The query timeout does not apply, or a large extract could be kept but not downloaded.
+func (s Studies) writePart(ctx context.Context, w io.Writer, part *Part) (rows int64, sum string, _ error) {
 	sql := "SELECT * FROM " + part.Table + " ORDER BY ALL"
 	res, err := s.Run(ctx, &planner.Request{SQL: sql, ReadOnly: true, Untimed: true})
 	if err != nil {
 		return 0, "", withoutSQL(err)
 	}
 	defer res.Close()
-	if progress != nil {
-		res.Observe(progress, func() {})
-	}
 
 	hash := sha256.New()
 	rows, err = encode.WriteAll(ctx, io.MultiWriter(w, hash), res, encode.CSV, encode.Options{Defuse: true})
@@ -64,10 +60,14 @@ func (s Studies) writeArchive(ctx context.Context, archive *zip.Writer, e Extrac
 			return err
 		}
 		part.RowsNow = new(int64)
-		if *part.RowsNow, part.SHA256Now, err = s.writePart(ctx, w, part, nil); err != nil {
+		if *part.RowsNow, part.SHA256Now, err = s.writePart(ctx, w, part); err != nil {
 			return err
 		}
-		sums = fmt.Appendf(sums, "%s  %s\n", part.SHA256, part.File)
+		if part.SHA256 == "" && *part.RowsNow == part.Rows {
+			part.SHA256 = part.SHA256Now
+		}
+		// The checksum of a part that has changed must fail, also if the one that it had is unknown.
+		sums = fmt.Appendf(sums, "%s  %s\n", cmp.Or(part.SHA256, strings.Repeat("0", 2*sha256.Size)), part.File)
 	}
 
 	e.describeChange()

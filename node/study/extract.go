@@ -32,10 +32,12 @@ type Extract struct {
 
 // Part is one table of an extract, and one file of its download.
 type Part struct {
-	File   string `json:"file"`
-	Table  string `json:"table"`
-	Rows   int64  `json:"rows"`
-	SHA256 string `json:"sha256"` // of the file
+	File  string `json:"file"`
+	Table string `json:"table"`
+	Rows  int64  `json:"rows"`
+	// SHA256 is that of the file as it was kept. Only the extracts of releases before 0.7 store it; the download of
+	// any other has it while the part is unchanged.
+	SHA256 string `json:"sha256,omitempty"`
 
 	RowsNow   *int64 `json:"rows_now,omitempty"`
 	SHA256Now string `json:"sha256_now,omitempty"` // in a download
@@ -179,17 +181,23 @@ func (s Studies) Extracts(ctx context.Context, study string) ([]Extract, error) 
 			continue
 		}
 		for j, part := range e.Parts {
-			count := &planner.Request{SQL: "SELECT COUNT(*) FROM " + part.Table, ReadOnly: true}
-			rows, _, err := s.Run.Rows(role, count)
-			if e.Parts[j].RowsNow = new(int64); err == nil {
-				*e.Parts[j].RowsNow = rows[0][0].I
-			} else if !errs.Is(err, errs.NotFound) {
+			rows, err := s.rowsOf(role, part)
+			if err != nil && !errs.Is(err, errs.NotFound) {
 				return nil, withoutSQL(err)
 			}
+			e.Parts[j].RowsNow = &rows
 		}
 		list[i].describeChange()
 	}
 	return list, nil
+}
+
+func (s Studies) rowsOf(role context.Context, part Part) (int64, error) {
+	rows, _, err := s.Run.Rows(role, &planner.Request{SQL: "SELECT COUNT(*) FROM " + part.Table, ReadOnly: true})
+	if err != nil {
+		return 0, err
+	}
+	return rows[0][0].I, nil
 }
 
 func (e *Extract) describeChange() {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -102,7 +101,7 @@ func (w *worker) keep(ctx context.Context) (Extract, error) {
 	if err := w.commit(ctx, k.grant); err != nil {
 		return Extract{}, err
 	}
-	if err := k.addChecksums(role); err != nil {
+	if err := k.countRows(role); err != nil {
 		return Extract{}, err
 	}
 	return k.extract, w.commit(ctx, k.record)
@@ -150,8 +149,8 @@ func (k *keeper) addPart(name string) {
 	k.extract.Parts = append(k.extract.Parts, Part{File: plain + ".csv", Table: table})
 }
 
-// stages counts a copy and a checksum for each part.
-func (k *keeper) stages() int { return 2 * len(k.extract.Parts) }
+// stages counts a copy for each part.
+func (k *keeper) stages() int { return len(k.extract.Parts) }
 
 // copyTables stores the parts. Their tables are private and have no owner, since the context's principal is no user.
 func (k *keeper) copyTables(role context.Context) error {
@@ -224,24 +223,12 @@ func (k *keeper) loseMoment() error {
 		WithHint("keep the extract again")
 }
 
-// addChecksums reads each part as a download would. The nodes share the sorting, but a SHA-256 cannot be divided.
-func (k *keeper) addChecksums(role context.Context) (err error) {
-	for i := range k.extract.Parts {
-		part := &k.extract.Parts[i]
-		k.beginStage("computing the checksum of "+part.File, k.stages())
-		if i < len(k.state.Summed) {
-			*part = k.state.Summed[i]
-			continue
-		}
-		if part.Rows, part.SHA256, err = k.writePart(role, io.Discard, part, k.countRows); err != nil {
-			return err
-		}
-		k.state.Summed = append(k.state.Summed, *part)
-		if err := k.job.Checkpoint(k.state); err != nil {
-			return err
-		}
+// countRows records the size of each part. An extract can only lose rows, so that tells whether it has changed.
+func (k *keeper) countRows(role context.Context) (err error) {
+	for i := 0; i < len(k.extract.Parts) && err == nil; i++ {
+		k.extract.Parts[i].Rows, err = k.rowsOf(role, k.extract.Parts[i])
 	}
-	return nil
+	return withoutSQL(err)
 }
 
 func (k *keeper) grant(c *change) error {

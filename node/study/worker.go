@@ -42,7 +42,6 @@ type checkpoint struct {
 	Former access.Ref            `json:"former,omitzero"` // the list of patients that an approval replaces
 
 	Moment moment `json:"moment,omitzero"`
-	Summed []Part `json:"summed,omitempty"` // the first parts of an extract, with their checksums
 }
 
 func (w *worker) run(ctx context.Context) (result any, err error) {
@@ -91,12 +90,6 @@ func (w *worker) beginStage(name string, total int) {
 	}
 	w.stage = next
 	w.job.SetStage(next)
-}
-
-func (w *worker) countRows(n int) error {
-	w.stage.Rows += int64(n)
-	w.job.SetStage(w.stage)
-	return nil
 }
 
 // commit changes the study, unless it has changed since the task was accepted. Once begun, it ignores a cancellation,

@@ -32,8 +32,8 @@ func (r run) keep() error {
 	if err := r.callAsJob(http.MethodPut, r.extractPath(), nil, &e); err != nil {
 		return err
 	}
-	return cli.PrintList(r.Terminal, r.format, e.Parts, []string{"table", "rows", "sha256"},
-		func(p study.Part) []any { return []any{p.Table, p.Rows, p.SHA256} })
+	return cli.PrintList(r.Terminal, r.format, e.Parts, []string{"table", "rows"},
+		func(p study.Part) []any { return []any{p.Table, p.Rows} })
 }
 
 func (r run) listExtracts() error {

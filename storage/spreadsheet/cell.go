@@ -3,8 +3,10 @@ package spreadsheet
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // position is a cell's row and column, both from 1.
@@ -66,11 +68,17 @@ const (
 )
 
 func (c cell) plainText() string {
+	if utf8.ValidString(c.text) { // it has no mark
+		return c.text
+	}
 	text, _, _ := strings.Cut(c.text, zoneMark)
 	return strings.ReplaceAll(text, superscriptMark, "")
 }
 
 func (c cell) annotatedText() string {
+	if utf8.ValidString(c.text) {
+		return c.text
+	}
 	return strings.ReplaceAll(strings.Replace(c.text, zoneMark, "", 1), superscriptMark, "^")
 }
 
@@ -82,8 +90,16 @@ type storedCell struct {
 	formula, hasValue bool
 }
 
+// storedKinds are the types of ECMA-376 18.18.11.
+var storedKinds = []string{"", "n", "s", "inlineStr", "str", "b", "d", "e"}
+
 func readStoredCell(p *parser) storedCell {
-	c := storedCell{kind: p.attr("t")}
+	var c storedCell
+	if i := slices.Index(storedKinds, p.attr("t")); i >= 0 {
+		c.kind = storedKinds[i]
+	} else {
+		c.kind = "unknown"
+	}
 	c.style, _ = strconv.Atoi(cmp.Or(p.attr("s"), "0"))
 	for depth := p.depth; p.nextWithin(depth); {
 		switch p.tag() {
@@ -91,7 +107,8 @@ func readStoredCell(p *parser) storedCell {
 			c.formula, c.sharedID = true, p.attr("si")
 			c.source = string(p.appendText(nil))
 		case "v":
-			c.value = unescape(string(p.appendText(nil)))
+			p.text = p.appendText(p.text[:0])
+			c.value = unescape(string(p.text))
 			c.hasValue = c.value != "" || c.kind == "str"
 		case "is":
 			c.kind, c.value, c.hasValue = "inlineStr", p.richText(), true

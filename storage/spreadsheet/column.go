@@ -3,6 +3,7 @@ package spreadsheet
 import (
 	"regexp"
 	"strings"
+	"unicode"
 )
 
 // columnCounts is what the cells of a column show about it.
@@ -34,13 +35,21 @@ func (n *columnCounts) addFormat(c cell, asText bool) {
 var textNumber = regexp.MustCompile(
 	`(?i)^(?:(?:less|greater) than)?[<>=≤≥ ]*[-+−]?(\d+)(?:([.,])(\d+))?(?:e[-+]\d+)? *$`)
 
+// mayBeNumber rules out most names, codes and dates, at a fraction of the cost of textNumber.
+func mayBeNumber(text string) bool {
+	first := strings.IndexFunc(text, isDigit)
+	return first >= 0 && !strings.Contains(text, ":") && (first != 1 || !unicode.IsLetter(rune(text[0])))
+}
+
+func isDigit(r rune) bool { return '0' <= r && r <= '9' }
+
 func (n *columnCounts) add(c cell) {
 	n.cells++
-	if c.kind == numberCell {
+	if c.kind == numberCell || allDigits(c.text) {
 		n.numbers++
 		return
 	}
-	if strings.ContainsAny(c.text, ":/") || !strings.ContainsAny(c.text, "0123456789") { // far cheaper than the pattern
+	if !mayBeNumber(c.text) {
 		return
 	}
 	parts := textNumber.FindStringSubmatch(c.text)

@@ -9,6 +9,7 @@ package spreadsheet
 //	5.449     0.0 "mg"     5.449 (a format never rounds a value)
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -107,7 +108,7 @@ func (f numberFormat) pad(number string) (string, bool) {
 	return string(out), true
 }
 
-func allDigits(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+func allDigits(s string) bool { return s != "" && strings.TrimLeftFunc(s, isDigit) == "" }
 
 // Serial dates count days from 1899-12-30, or from 1904-01-01. Excel believes in 1900-02-29, so its earlier days are
 // off by one.
@@ -143,11 +144,13 @@ func (f numberFormat) formatSerial(serial float64, date1904 bool) string {
 	if !f.clock && millis%millisPerDay == 0 {
 		return t.Format(time.DateOnly)
 	}
-	text := t.Format("2006-01-02 15:04:05.999")
+	text := t.AppendFormat(make([]byte, 0, 48), time.RFC3339Nano) // several times faster than any other layout
+	text = text[:len(text)-len("Z")]
+	text[bytes.IndexByte(text, 'T')] = ' '
 	if f.zone != "" {
-		text += zoneMark + f.zone
+		text = append(append(text, zoneMark...), f.zone...)
 	}
-	return text
+	return string(text)
 }
 
 func formatDuration(millis int64) string {

@@ -79,7 +79,9 @@ func (r *renderer) fillUpTo(end int) {
 }
 
 func (r *renderer) write(field int, c cell) {
-	r.out.WriteString(strings.Repeat(",", field-max(r.field, 0)))
+	for range field - max(r.field, 0) {
+		r.out.WriteByte(',')
+	}
 	r.field = field
 
 	var text string
@@ -91,11 +93,13 @@ func (r *renderer) write(field int, c cell) {
 	default:
 		text = c.annotatedText()
 	}
-	if text == "" || strings.ContainsAny(text, ",\"\r\n") {
+	if text == "" || strings.ContainsFunc(text, needsQuotes) {
 		text = `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 	}
 	r.out.WriteString(text)
 }
+
+func needsQuotes(c rune) bool { return c == ',' || c == '"' || c == '\r' || c == '\n' }
 
 func (r *renderer) endRow() {
 	if r.row > 0 {

@@ -155,13 +155,13 @@ func (s *scanner) observe(c cell, asText bool) {
 	if c.kind == numberCell {
 		s.firstNumber = cmp.Or(s.firstNumber, c.row)
 	}
-	if strings.Contains(c.text, superscriptMark) {
-		s.found[superscript].add(c.position)
-	}
 
 	sheet := s.sheet
 	sheet.left, sheet.right = min(sheet.left, c.column), max(sheet.right, c.column)
 	if plain := c.plainText(); len(plain) < len(c.text) {
+		if strings.Contains(c.text, superscriptMark) {
+			s.found[superscript].add(c.position)
+		}
 		sheet.annotated = true
 		c.text = plain
 	}

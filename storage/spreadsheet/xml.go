@@ -36,7 +36,7 @@ var ornament = regexp.MustCompile(`^\s*(st|nd|rd|th|TM|[®™°¹²³]*)\s*$`)
 
 // richText consumes a string item and joins its runs, without the phonetic guides. It marks superscripts.
 func (p *parser) richText() string {
-	var text []byte
+	text := p.text[:0]
 	var raised, marked bool // the current run; the text just before it
 	for depth := p.depth; p.nextWithin(depth); {
 		switch p.tag() {
@@ -56,6 +56,7 @@ func (p *parser) richText() string {
 			p.appendText(nil)
 		}
 	}
+	p.text = text
 	return unescape(string(text))
 }
 

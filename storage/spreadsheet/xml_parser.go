@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -18,6 +19,7 @@ type parser struct {
 	offset int // of the next event
 	depth  int
 	err    error
+	text   []byte // a buffer for the text of a cell
 
 	// The latest start tag. Its name and its attributes point into the copy.
 	copied, localName []byte
@@ -100,6 +102,7 @@ func (p *parser) begin(tag []byte) bool {
 	name, rest := gosax.Name(p.copied)
 	p.localName = withoutPrefix(name)
 
+	isEscaped := len(rest) > 0 && (bytes.IndexByte(rest, '&') >= 0 || bytes.IndexByte(rest, '\r') >= 0)
 	for len(rest) > 0 {
 		a, after, err := gosax.NextAttribute(rest)
 		if err == nil && a.Key == nil { // only spaces were left
@@ -108,9 +111,11 @@ func (p *parser) begin(tag []byte) bool {
 		if err != nil || len(a.Value) < len(`""`) {
 			return false
 		}
-		value, err := gosax.Unescape(a.Value[1 : len(a.Value)-1])
-		if err != nil {
-			return false
+		value := a.Value[1 : len(a.Value)-1]
+		if isEscaped {
+			if value, err = gosax.Unescape(value); err != nil {
+				return false
+			}
 		}
 		if rest = after; !bytes.HasPrefix(a.Key, []byte("xmlns:")) {
 			p.attributes = append(p.attributes, attribute{withoutPrefix(a.Key), value})
@@ -119,7 +124,7 @@ func (p *parser) begin(tag []byte) bool {
 	return len(name) > 0
 }
 
-func withoutPrefix(name []byte) []byte { return name[bytes.IndexByte(name, ':')+1:] }
+func withoutPrefix(name []byte) []byte { return name[slices.Index(name, ':')+1:] }
 
 // nextWithin advances to the next descendant of the open element at depth.
 func (p *parser) nextWithin(depth int) bool {

@@ -110,10 +110,42 @@ type source interface {
 	Close()
 }
 
-// open reads everything into a sorter, or, for a table without a sort key, one segment after another.
+// wanted returns the segments that have wanted rows, with only those parts live.
+func (w *rewrite) wanted(want func(schema.Part) bool) (segments []schema.Segment) {
+	for _, seg := range w.segments {
+		if slices.ContainsFunc(seg.Parts, want) {
+			seg.Parts = slices.Clone(seg.Parts)
+			for i := range seg.Parts {
+				seg.Parts[i].Live = want(seg.Parts[i])
+			}
+			segments = append(segments, seg)
+		}
+	}
+	return segments
+}
+
+// isSorted reports whether the rows of some segments are known to be in the order of the sort key.
+func (w *rewrite) isSorted(ctx context.Context, segments []schema.Segment) bool {
+	if len(w.table.SortBy) == 0 || len(segments) != 1 {
+		return len(w.table.SortBy) == 0
+	}
+	file, release, err := w.c.cfg.Store.OpenSegment(ctx, &segments[0])
+	if err != nil {
+		return false // the scan reports it
+	}
+	defer release()
+	hasNewType := func(id uint32) bool {
+		at := file.Column(id)
+		return at < 0 || file.Columns()[at].Type != w.table.Columns[w.table.ColumnByID(id)].Type
+	}
+	order, err := file.SortedBy()
+	return err == nil && slices.Equal(order, w.table.SortBy) && !slices.ContainsFunc(order, hasNewType)
+}
+
+// open reads one segment after another, and through a sorter unless their rows are in order.
 func (w *rewrite) open(ctx context.Context, want func(schema.Part) bool) (source, error) {
-	in := &segmentSource{w: w, want: want}
-	if len(w.table.SortBy) == 0 {
+	in := &segmentSource{w: w, segments: w.wanted(want)}
+	if w.isSorted(ctx, in.segments) {
 		return in, nil
 	}
 
@@ -156,11 +188,11 @@ func (s *sortedSource) Close() { s.sorter.Close() }
 
 // segmentSource scans the input segments in turn and checksums the rows it returns.
 type segmentSource struct {
-	w    *rewrite
-	want func(schema.Part) bool
-	at   int
-	scan scan.Scan
-	rd   scan.Reader
+	w        *rewrite
+	segments []schema.Segment
+	at       int
+	scan     scan.Scan
+	rd       scan.Reader
 }
 
 // Next implements source.
@@ -188,41 +220,30 @@ func (r *segmentSource) Next(ctx context.Context) (*batch.Batch, error) {
 	}
 }
 
-// openNext opens the next segment that has wanted rows.
+// openNext opens the next segment.
 func (r *segmentSource) openNext(ctx context.Context) (more bool, err error) {
-	for ; r.at < len(r.w.segments); r.at++ {
-		seg := r.w.segments[r.at]
-		seg.Parts = slices.Clone(seg.Parts)
-		some := false
-		for i := range seg.Parts {
-			seg.Parts[i].Live = r.want(seg.Parts[i])
-			some = some || seg.Parts[i].Live
-		}
-
-		if !some {
-			continue
-		}
-
-		r.at++
-		req := &scan.Request{
-			Table: r.w.table, Segments: []schema.Segment{seg}, Ordinal: []int32{int32(r.at)}, Uncached: true,
-		}
-		for _, c := range r.w.table.Columns {
-			req.Columns = append(req.Columns, c.ID)
-		}
-
-		req.Columns = append(req.Columns, schema.VirtualDeliveryID)
-		if r.w.table.KeepsLines() {
-			req.Columns = append(req.Columns, schema.RowLineID)
-		}
-		req.Output = len(req.Columns)
-		if r.scan, err = r.w.c.cfg.Store.Scan(ctx, req); err != nil {
-			return false, fmt.Errorf("read segment %s: %w", seg.ID, err)
-		}
-		r.rd = r.scan.Reader()
-		return true, nil
+	if r.at == len(r.segments) {
+		return false, nil
 	}
-	return false, nil
+	seg := r.segments[r.at]
+	r.at++
+	req := &scan.Request{
+		Table: r.w.table, Segments: []schema.Segment{seg}, Ordinal: []int32{int32(r.at)}, Uncached: true,
+	}
+	for _, c := range r.w.table.Columns {
+		req.Columns = append(req.Columns, c.ID)
+	}
+
+	req.Columns = append(req.Columns, schema.VirtualDeliveryID)
+	if r.w.table.KeepsLines() {
+		req.Columns = append(req.Columns, schema.RowLineID)
+	}
+	req.Output = len(req.Columns)
+	if r.scan, err = r.w.c.cfg.Store.Scan(ctx, req); err != nil {
+		return false, fmt.Errorf("read segment %s: %w", seg.ID, err)
+	}
+	r.rd = r.scan.Reader()
+	return true, nil
 }
 
 // Close implements source.

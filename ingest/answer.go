@@ -210,7 +210,7 @@ func (l *Loader) loadKept(ctx context.Context, h *catalog.Held, kept *Receipt, a
 	}
 	defer lines.Close()
 
-	switch req.Body, req.Spool = lines, true; {
+	switch req.Body = lines; {
 	case a.OnlyShow:
 		req.Rehearse, req.Period = true, cmp.Or(req.Period, placeholderPeriod)
 		return l.runLoad(ctx, req)

@@ -167,8 +167,7 @@ func (c *conversion) propose(
 		return ld.proposeHold(ctx, tx, cmd, r, hold)
 	}
 
-	// After a retype the file must be converted again, so only a load with a spool can afford to wait for one.
-	if ld.spool != nil && ld.req.within == nil {
+	if ld.req.within == nil { // the file is converted again afterwards
 		ld.loader.rewriter.AwaitRetype(ctx, t.ID)
 	}
 	if r.Source != "" {

@@ -31,7 +31,6 @@ type conversion struct {
 	config rows.Config
 
 	reader *rows.Reader
-	stream *stream // nil unless the target rests on the head of a declared table's file
 	intake *write.Intake
 	draft  *write.Draft
 
@@ -183,10 +182,14 @@ func (c *conversion) close() {
 // write fills the draft with all rows, or the spool if their keys must be compared first.
 func (c *conversion) write(ctx context.Context) error {
 	if c.unshelved != nil {
-		return c.eachBatch(ctx, c.unshelved.Add)
+		return c.eachBatch(ctx, c.keepRows)
 	}
 	t := c.target.Table
 	return sink.Write(ctx, c.ld.writer.Sort, c.draft.Files, t, sink.Numbered(t, c.nextBatch))
+}
+
+func (c *conversion) keepRows(b *batch.Batch) error {
+	return c.unshelved.Keep(b, c.ld.writer.Sort.Shared)
 }
 
 // eachBatch passes all converted rows to consume.
@@ -202,13 +205,6 @@ func (c *conversion) eachBatch(ctx context.Context, consume func(*batch.Batch) e
 	}
 }
 
-func (c *conversion) nextChunk(ctx context.Context) (*rows.Chunk, error) {
-	if c.stream != nil {
-		return c.stream.next(ctx)
-	}
-	return c.reader.Next()
-}
-
 // nextBatch is the storage.Stream of the converted rows.
 func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 	if !c.hasReadPeriod {
@@ -216,7 +212,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		c.readPeriod(ctx)
 	}
 	for ctx.Err() == nil {
-		chunk, err := c.nextChunk(ctx)
+		chunk, err := c.reader.Next()
 		if err != nil {
 			return nil, err
 		}
@@ -243,7 +239,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		if err := c.logRejects(chunk); err != nil {
 			return nil, err
 		}
-		if b := chunk.Batch(sink.Sorts(c.target.Table) && c.unshelved == nil); b.Len > 0 {
+		if b := chunk.Batch(sink.Sorts(c.target.Table) || c.unshelved != nil); b.Len > 0 {
 			return b, nil
 		}
 	}

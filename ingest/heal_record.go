@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -25,17 +24,13 @@ func (ld *load) recallLostRecord(ctx context.Context, t *schema.Table) bool {
 	return true
 }
 
-// checkHealingOptions covers the files that were converted before their lost delivery was known, and lost receipts.
+// checkHealingOptions warns if a file may not have been read as its lost delivery was.
 func (c *conversion) checkHealingOptions(ctx context.Context) error {
 	ld, now := c.ld, &c.file.Dialect
 	before, err := ld.writer.Receipts().Decode(ctx, ld.heals)
 	switch {
 	case err == nil && before.Dialect.TimeZone == now.TimeZone && slices.Equal(before.Dialect.Null, now.Null):
 	case err == nil && c.hasRowsOf(before):
-	case err == nil && ld.healsByRecord() && !ld.req.Spool:
-		return errs.New(errs.Conflict, "lost-and-changed",
-			"delivery %s is lost, and its source's options have changed since it was loaded", ld.heals.ID).
-			WithHint("send the file with spool=1, which reads it as it was read then")
 	case len(ld.memory.Notes) > 0:
 		c.target.Warnings = append(c.target.Warnings, "the file was "+strings.Join(ld.memory.Notes, ", and ")+
 			"; if its first load had other options, send it again with those")

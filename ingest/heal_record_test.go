@@ -18,13 +18,7 @@ func TestHealingKeepsTheZoneOfTheLostDelivery(t *testing.T) {
 			must(0, os.Remove(r.store.SegmentPath(s)))
 		}
 
-		query := slot
-		if declared { // converted as it arrives
-			_, err := r.send("t", january, query)
-			wantMention(t, err, "spool=1")
-			query += "&spool=1"
-		}
-		wantMention(t, r.mustSend("t", january, query).Warnings, "restores them")
+		wantMention(t, r.mustSend("t", january, slot).Warnings, "restores them")
 		r.mustSend("t", "k,v\nc,2025-03-09 10:00\n", "source=A&period=2025-03")
 		wantMention(t, r.rows("t"), "2025-01-09T10:00:00Z")
 		wantMention(t, r.rows("t"), "2025-03-09T01:00:00Z")

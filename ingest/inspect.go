@@ -2,26 +2,36 @@ package ingest
 
 import (
 	"context"
+	"errors"
 	"io"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/failpoint"
 )
 
-// inspect is the first pass of an inferred load: it spools the body and examines every cell. Afterwards ld.evidence is
-// set, and ld.input is pinned to the dialect that it found.
-func (ld *load) inspect(ctx context.Context, body io.Reader) error {
-	file, err := ld.openBody(ctx, body)
+// inspect is the first pass of a load: it spools the body and examines every cell. Afterwards ld.evidence is set, and
+// ld.input is pinned to the dialect that it found.
+func (ld *load) inspect(ctx context.Context) error {
+	ld.spool = ld.writer.Sort.Shared.NewFile(ld.loader.cfg.TempDir)
+	failpoint.Hit("load/spool-made")
+	file, err := ld.openBody(ctx)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
+	defer func() { file.Close() }()
 
-	if ld.evidence, err = ld.examine(ctx, file); err != nil {
+	ld.evidence, err = ld.examine(ctx, file)
+	if errors.Is(err, dialect.ErrOtherKeys) {
+		var again *dialect.File
+		if again, err = ld.reopen(ctx, file); err == nil {
+			file = again
+			ld.evidence, err = ld.examine(ctx, file)
+		}
+	}
+	if err != nil {
 		return err
 	}
 	ld.sha, ld.headings = ld.body.Digest(), file.Headings
@@ -35,16 +45,24 @@ func (ld *load) inspect(ctx context.Context, body io.Reader) error {
 }
 
 // openBody opens the body so that reading it fills the spool.
-func (ld *load) openBody(ctx context.Context, r io.Reader) (*dialect.File, error) {
-	ld.spool = tempfile.New(ld.loader.cfg.TempDir)
-	failpoint.Hit("load/spool-made")
-
-	body := source.NewReadAhead(ctx, r, ld.spool)
+func (ld *load) openBody(ctx context.Context) (*dialect.File, error) {
+	body := source.NewReadAhead(ctx, ld.body, ld.spool)
 	if ld.input.Format != source.Parquet {
-		return dialect.Open(body, ld.input)
+		cfg := ld.input
+		cfg.GuessKeys = ld.maySpeculate()
+		return dialect.Open(body, cfg)
 	}
 	defer body.Close()
-	if _, err := io.Copy(&ld.progress, body); err != nil {
+	if _, err := io.Copy(&ld.progress, body); err != nil { // it is read from its end
+		return nil, err
+	}
+	return ld.openSpool(ctx)
+}
+
+// reopen receives the rest of a file whose first pass has ended early, and begins it anew.
+func (ld *load) reopen(ctx context.Context, file *dialect.File) (*dialect.File, error) {
+	defer file.Close()
+	if err := file.Skip(); err != nil {
 		return nil, err
 	}
 	return ld.openSpool(ctx)

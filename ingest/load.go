@@ -15,7 +15,6 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/respell"
-	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
@@ -37,7 +36,7 @@ type load struct {
 	durability write.Durability
 
 	body    *unpack.Body
-	spool   *tempfile.File // created by the first pass of an inferred load
+	spool   *tempfile.File // created by the first pass
 	input   dialect.Config // how to open the body
 	amended *Receipt       // of Request.Amends
 	tableID uint32         // reserved for a new table
@@ -189,35 +188,29 @@ func (ld *load) close() {
 	ld.loader.tableIDs.Release(ld.tableID)
 }
 
-// run takes one of three ways, by where the types of the columns come from:
+// run reads the body once, if the types that its head suggests hold for all of it:
 //
-//	declared: the table fixes them -------------------> convert while receiving -> commit
-//	    | (the head does not prove the default number and date forms)
-//	inferred from every cell -> speculation --(guess confirmed)------------------> commit
-//	    |                           | (guess refuted)
-//	    +---------------------------+-----------------> convert from the spool --> commit
+//	receive, examine and convert --(guess confirmed)--------------------------> commit
+//	    | (guess refuted, or none)
+//	    +--> receive and examine the rest ----------> convert from the spool --> commit
 func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	if ld.req.part != nil {
 		return ld.runPart(ctx)
 	}
-	snap, err := ld.prepare(ctx)
-	if err != nil {
+	if err := ld.prepare(ctx); err != nil {
 		return nil, err
 	}
-
-	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
-	table, exists := snap.Table(ld.req.Table)
-	inOnePass := exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool && ld.wide.tests == nil
-	if inOnePass && (ld.req.recoversRejects() || !ld.loader.rewriter.IsRetyping(snap, table)) {
-		return ld.runDeclared(ctx, snap)
+	if err := ld.inspect(ctx); err != nil {
+		return nil, err
 	}
-	return ld.runInferred(ctx, ld.body)
+	failpoint.Hit("load/spooled")
+	return ld.commitSpool(ctx)
 }
 
-// prepare completes the request, and makes the checks that need no row. It returns the snapshot that they passed.
-func (ld *load) prepare(ctx context.Context) (_ *catalog.Snapshot, err error) {
+// prepare completes the request, and makes the checks that need no row.
+func (ld *load) prepare(ctx context.Context) (err error) {
 	if ld.input.Format, err = ld.body.PickFormat(&ld.req.Options.Options); err != nil {
-		return nil, err
+		return err
 	}
 	ld.input.Container = ld.body.Container
 
@@ -229,71 +222,18 @@ func (ld *load) prepare(ctx context.Context) (_ *catalog.Snapshot, err error) {
 		err = schema.CheckReserved(ld.req.Table)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := ld.applyDefaults(ctx, snap, table); err != nil {
-		return nil, err
+		return err
 	}
 	if err := ld.writer.CheckSource(ld.req.Source); err != nil {
-		return nil, err
+		return err
 	}
-	if err := ld.writer.CheckQuota(ld.quota(), 1); err != nil {
-		return nil, err
+	if err := ld.writer.CheckQuota(ld.quota(), 1); err != nil || !exists {
+		return err
 	}
-	if exists {
-		if err := lifecycle.CheckKept(snap, table, ld.req.Period); err != nil {
-			return nil, err
-		}
-	}
-	return snap, nil
-}
-
-// runDeclared converts the body while receiving it.
-func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Receipt, error) {
-	body := source.NewRewinder(ld.body)
-	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), ld.input)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-
-	spoolInstead := func() (*Receipt, error) {
-		file.Close()
-		return ld.runInferred(ctx, body.Rewind())
-	}
-	ld.headings = file.Headings
-	if ld.needsReading(snap, file) || ld.askOfHeadings(file) != nil {
-		return spoolInstead()
-	}
-	target, err := ld.headTarget(ctx, snap, file)
-	if err != nil {
-		return nil, err
-	}
-	// Corrections are compared under their final forms.
-	if !target.Streamable || ld.amended != nil && !file.EndsInHead() {
-		return spoolInstead()
-	}
-	body.Release()
-	c, err := ld.newConversion(file, target)
-	if err != nil {
-		return nil, err
-	}
-	if !file.EndsInHead() {
-		if err := c.beginStream(snap); err != nil {
-			return nil, err
-		}
-		defer c.stream.close()
-	}
-	return c.run(ctx)
-}
-
-// runInferred examines the whole body, then commits it.
-func (ld *load) runInferred(ctx context.Context, body io.Reader) (*Receipt, error) {
-	if err := ld.inspect(ctx, body); err != nil {
-		return nil, err
-	}
-	failpoint.Hit("load/spooled")
-	return ld.commitSpool(ctx)
+	return lifecycle.CheckKept(snap, table, ld.req.Period)
 }
 
 // commitSpool converts and commits the spool, again if the table changes meanwhile.
@@ -350,7 +290,7 @@ func (ld *load) attempt(ctx context.Context) (*Receipt, error) {
 	target.Weigh(convert.Unusual, ld.evidence.Warnings...)
 	ld.remarkOnPatients(target)
 
-	if ld.speculation != nil && ld.speculation.matches(file, target) {
+	if ld.speculation != nil && !ld.patients.Respells() && ld.speculation.matches(file, target) {
 		return ld.speculation.commit(ctx, file, target)
 	}
 	ld.discardSpeculation()

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access"
@@ -45,6 +46,7 @@ type Config struct {
 	Node        string          // this node's ID; empty on a single node
 	TempDir     string          // for spools and sort runs; New removes leftovers
 	MemoryBytes int64           // sort buffer of one load; 0 means DefaultMemoryBytes
+	SharedBytes int64           // for the files and rows of all loads together, beyond their sort buffers
 	Limits      source.Limits
 	Text        dialect.Limits
 	AuditLog    *audit.Log // optional
@@ -126,6 +128,9 @@ func assemble(cfg Config) *Loader {
 	l := &Loader{cfg: cfg}
 
 	sort := sink.Config{MemoryBytes: cfg.MemoryBytes, TempDir: cfg.TempDir, Serial: cfg.Debug.SerialSort}
+	if cfg.SharedBytes > 0 {
+		sort.Shared = tempfile.NewBudget(cfg.SharedBytes)
+	}
 	l.writer = write.New(cfg.Config, cfg.Catalog, sort)
 
 	commits := txn.Config{Catalog: cfg.Catalog, Writer: l.writer, Pieces: cfg.Pieces}

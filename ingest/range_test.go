@@ -128,7 +128,7 @@ func TestRangeIsSplitByPeriodAndHealed(t *testing.T) {
 	for s := range r.log.Snapshot().SegmentsOf(lost.DeliveryID) {
 		must(0, os.Remove(r.store.SegmentPath(s)))
 	}
-	wantMention(t, r.mustSend("t", file, rangeSlot+rangeColumn+"&spool=1").Warnings, "restores them")
+	wantMention(t, r.mustSend("t", file, rangeSlot+rangeColumn).Warnings, "restores them")
 	r.wantRows("t", "a,1.0,2.0")
 }
 

@@ -51,7 +51,7 @@ type Request struct {
 	Rehearse  bool // check everything, commit nothing
 	FromInbox bool // whoever has put the file there is not the principal
 	HasRival  bool // another object of that inbox has the same slot, so only Mode may replace it
-	Spool     bool // keep the whole file until it is examined, even for a declared table
+	Spool     bool // examine the whole file before any of it is converted
 	Remember  bool // remember Options.Reading even if it gives a column's own name another meaning
 
 	// Intent, if set, is called with the delivery ID before the commit is proposed. A caller that persists the ID can

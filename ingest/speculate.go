@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
-	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -34,10 +33,14 @@ var errRefuted = errors.New("the file's types differ from those of its head")
 // maxSpeculativeColumns bounds the width, because every change in the evidence copies the state of all columns.
 const maxSpeculativeColumns = 256
 
+func (ld *load) maySpeculate() bool {
+	isFirstPass := ld.input.Charset == ""
+	return isFirstPass && ld.wide.tests == nil && !ld.req.Rehearse && !ld.req.Spool && !ld.loader.cfg.Debug.TwoPasses
+}
+
 // startSpeculation reports whether it has set ld.speculation. It ignores errors: the second pass reports real ones.
 func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collector *infer.Collector) bool {
-	firstCSVPass := ld.input.Format == source.CSV && ld.input.Charset == "" && ld.wide.tests == nil
-	if !firstCSVPass || ld.req.Rehearse || ld.loader.cfg.Debug.TwoPasses || file.Width > maxSpeculativeColumns {
+	if !ld.maySpeculate() || file.Width == 0 || file.Width > maxSpeculativeColumns {
 		return false
 	}
 	snap := ld.snapshot()

@@ -81,11 +81,11 @@ func (s *splitting) examine(ctx context.Context, sv *survey) (err error) {
 	sv.ld = ld
 	defer func() { ld.sender.conclude(nil, err) }()
 
-	if _, err := ld.prepare(ctx); err != nil {
+	if err := ld.prepare(ctx); err != nil {
 		return err
 	}
 	ld.req.Period = placeholderPeriod
-	if err := ld.inspect(ctx, ld.body); err != nil {
+	if err := ld.inspect(ctx); err != nil {
 		return err
 	}
 	ld.body.Close() // or every member would keep a copy of the archive

@@ -11,19 +11,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// evolves reports whether loads may change the table, and therefore need evidence from the whole file.
+// evolves reports whether loads may change the table.
 func evolves(t *schema.Table) bool {
 	p := t.EffectivePolicy()
 	return t.Inferred || p.Columns == schema.ColumnsAdd || p.Widen == schema.WidenYes
-}
-
-// headTarget derives a target from the head of a file.
-func (ld *load) headTarget(ctx context.Context, snap *catalog.Snapshot, file *dialect.File) (*infer.Target, error) {
-	head, err := infer.Examine(ctx, file.Head())
-	if err != nil {
-		return nil, err
-	}
-	return ld.inferredTarget(ctx, snap, file, head)
 }
 
 // inferredTarget creates or evolves the table definition according to the evidence.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -263,20 +264,22 @@ func TestErasureOvertakesALoad(t *testing.T) {
 
 	_, err := load("Q1", "Q2", false)
 	s.must(err)
-	_, err = load("Q3", "Q3", false)
-	s.expectCode(err, "table-changed")
-	if r, err := load("Q4", "Q4", true); err != nil || r.Excluded != 1 {
-		t.Errorf("a spooled load: %+v, %v", r, err)
+	for patient, spool := range map[string]bool{"Q3": false, "Q4": true} {
+		if r, err := load(patient, patient, spool); err != nil || r.Excluded != 1 {
+			t.Errorf("%s: %+v, %v", patient, r, err)
+		}
 	}
 
-	// After the load's own check, only the catalog can stop it.
+	// After the load's own check, only the catalog can stop it. It then converts its file again.
 	req := &ingest.Request{Table: "labs", Body: strings.NewReader(labColumns + "Q5,NA,1\n")}
+	erase := sync.OnceFunc(func() { s.erase("Q5") })
 	req.Intent = func(schema.ID) error {
-		s.erase("Q5")
+		erase()
 		return nil
 	}
-	_, err = s.node.Loader().Load(s.ctx, req)
-	s.expectCode(err, "table-changed")
+	if r, err := s.node.Loader().Load(s.ctx, req); err != nil || r.Excluded != 1 {
+		t.Errorf("Q5: %+v, %v", r, err)
+	}
 	s.expect("SELECT patient FROM labs WHERE patient LIKE 'Q%'", "Q1", "")
 }
 

@@ -56,6 +56,9 @@ func (n *Node) queryMemory() int64 {
 // pageCacheBytes returns the page cache's budget. Queries get half of the memory; the remainder is for loads.
 func (n *Node) pageCacheBytes() int64 { return n.memoryLimit() / 5 }
 
+// loadMemory returns the budget within which loads keep their files and rows off the disk.
+func (n *Node) loadMemory() int64 { return n.memoryLimit() / 8 }
+
 // indexCacheBytes returns the budget for the footers and indexes of segments, which comes out of the share of loads.
 func (n *Node) indexCacheBytes() int64 {
 	return max(storage.DefaultIndexCacheBytes, n.memoryLimit()/32)

@@ -314,7 +314,8 @@ func (n *Node) openLoader(context.Context) (err error) {
 		Reserve:  n.reserve,
 		IsUrgent: n.isUrgent,
 
-		Transient: n.settings.Role == catalog.RoleQuery,
+		SharedBytes: n.loadMemory(),
+		Transient:   n.settings.Role == catalog.RoleQuery,
 
 		Pieces:          n.pieces,
 		RunPlan:         n.runPlan,

@@ -66,12 +66,6 @@ func (c *Client) Load(ctx context.Context, up Upload) (*Receipt, error) {
 	for backoff := retryBackoff(); ; {
 		receipt, err := c.loadOnce(ctx, up)
 		tries--
-		if tries > 0 && needsSpool(err) && !up.Values.Has("spool") {
-			spooled := url.Values{"spool": {"1"}}
-			maps.Copy(spooled, up.Values)
-			up.Values = spooled
-			continue
-		}
 		if err == nil || tries == 0 || !transient(err) {
 			return receipt, err
 		}
@@ -88,12 +82,6 @@ func (c *Client) Load(ctx context.Context, up Upload) (*Receipt, error) {
 			return nil, ctx.Err()
 		}
 	}
-}
-
-// needsSpool reports whether the server had converted a part of the file before the rest overruled its notation.
-func needsSpool(err error) bool {
-	p, ok := errors.AsType[*Problem](err)
-	return ok && p.Code == "mixed-notation" && strings.Contains(p.Hint, "spool=1")
 }
 
 // transient reports whether the same request may succeed later.

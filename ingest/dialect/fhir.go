@@ -118,7 +118,8 @@ type fhirScanner struct {
 	knownRanges     map[string]*fhirRanges // by their text
 	knownRangeBytes int
 
-	subjects *FHIRSubjects
+	subjects      *FHIRSubjects
+	lastReference string // that was stored as it was sent; the results of a sample follow each other
 }
 
 // fhirPlaces has the index of each path among the fields of a line.

@@ -83,6 +83,10 @@ type fhirRanges struct {
 	normal      []normalRange
 	hasLimits   bool // so the result loses something if no range is chosen
 	hasModifier bool
+
+	// The outcome of the latest call of choose.
+	unit   fhirQuantity
+	chosen *[2]string
 }
 
 type normalRange struct {
@@ -152,9 +156,13 @@ func (s *fhirScanner) limitsOf(ch *csvscan.Chunk, rec *csvscan.Record) (cells [2
 		return cells, fhirUnknownModifier
 	}
 
-	limits := ranges.choose(&fhirQuantity{
-		Unit: string(member(s.at.unit)), System: string(member(s.at.unitSystem)), Code: string(member(s.at.unitCode)),
-	})
+	unit, system, code := member(s.at.unit), member(s.at.unitSystem), member(s.at.unitCode)
+	last := &ranges.unit
+	if ranges.chosen == nil || string(unit) != last.Unit || string(system) != last.System || string(code) != last.Code {
+		*last = fhirQuantity{Unit: string(unit), System: string(system), Code: string(code)}
+		ranges.chosen = new(ranges.choose(last))
+	}
+	limits := *ranges.chosen
 	if limits == [2]string{} && ranges.hasLimits {
 		s.unranged.Add(rec.Line)
 	}

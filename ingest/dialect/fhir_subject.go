@@ -65,10 +65,13 @@ func (s *fhirScanner) patientOf(
 	ch *csvscan.Chunk, rec *csvscan.Record, reference csvscan.Field, kind string,
 ) (_ csvscan.Field, fault string) {
 	const otherKind = "the subject is not a patient"
-	sent := string(ch.Bytes(reference))
 	if kind != "" && path.Base(kind) != "Patient" {
 		return reference, otherKind
 	}
+	if s.lastReference != "" && string(ch.Bytes(reference)) == s.lastReference {
+		return reference, ""
+	}
+	sent := string(ch.Bytes(reference))
 	if kind = fhir.KindOf(strings.TrimSpace(sent)); kind != "" && kind != "Patient" {
 		return reference, otherKind
 	}
@@ -86,6 +89,9 @@ func (s *fhirScanner) patientOf(
 		s.subjects.References[sent] = true
 	}
 	if stored = cmp.Or(s.file.spellings[sent], stored); stored == sent {
+		if !strings.HasPrefix(sent, "#") {
+			s.lastReference = sent
+		}
 		return reference, ""
 	}
 	start := len(ch.Data)

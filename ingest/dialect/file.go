@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"io"
 	"slices"
 	"strings"
 
@@ -16,6 +17,9 @@ import (
 
 // headBytes is how much of a file is examined for its layout. The Normalizer checks the rest against it.
 const headBytes = 1 << 20
+
+// parquetHeadRows is about as many rows as the head of a CSV file has.
+const parquetHeadRows = 4096
 
 // Scanner splits a file into records.
 type Scanner interface {
@@ -65,6 +69,7 @@ type File struct {
 	usual     Usual
 	paths     []jsonscan.Path // of the mapping
 	documents map[string]bool // JSON keys under which an earlier pass found nested values
+	isGuessed bool            // the keys and documents are those of the head; see Config.GuessKeys
 	guarded   bool            // formulas may have an apostrophe
 
 	spellings map[string]string     // see Config
@@ -88,6 +93,12 @@ func (f *File) Close() {
 	if f.input != nil {
 		f.input.Close()
 	}
+}
+
+// Skip reads the rest of the input without scanning it. No scan may be running.
+func (f *File) Skip() error {
+	_, err := io.Copy(io.Discard, f.input)
+	return err
 }
 
 // openCSV detects the layout.
@@ -206,10 +217,22 @@ func cells(ch *csvscan.Chunk, rec *csvscan.Record, escape byte) []string {
 	return out
 }
 
-// Head returns a view of a CSV file that scans only the buffered head. It must be called before ReleaseHead.
+// Head returns a view of a file that scans only its beginning. It must be called before ReleaseHead.
 func (f *File) Head() *File {
-	head := *f
-	head.Scanner = csvscan.New(headReader(f.head, f.whole), f.csvDialect(), f.Limits.LineBytes)
+	head, text := *f, headReader(f.head, f.whole)
+	switch {
+	case f.Parquet != nil:
+		head.Parquet = f.Parquet.Head(parquetHeadRows, ErrEndOfHead)
+		head.Scanner = head.Parquet
+	case f.fhir != nil:
+		head.fhir = head.newFHIRScanner(text)
+		head.Scanner = head.fhir
+	case f.json != nil:
+		head.json = f.json.Over(text)
+		head.Scanner = head.json
+	default:
+		head.Scanner = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes)
+	}
 	return &head
 }
 
@@ -229,9 +252,9 @@ func (f *File) ReleaseHead() { f.head = nil }
 // IsJSON reports whether the file is JSON Lines, whose fields are known only at its end.
 func (f *File) IsJSON() bool { return f.json != nil }
 
-// SameLayout reports whether two openings of one CSV file yield the same records and names.
+// SameLayout reports whether two openings of one file yield the same records and names.
 func (f *File) SameLayout(other *File) bool {
 	sameStart := f.BaseOffset == other.BaseOffset && f.BaseLine == other.BaseLine && f.HasHeader == other.HasHeader
 	sameFields := f.TrailingDelimiter == other.TrailingDelimiter && slices.Equal(f.Names, other.Names)
-	return sameStart && sameFields && f.Dialect.CSV() == other.Dialect.CSV()
+	return sameStart && sameFields && (f.Dialect.Format != "" || f.Dialect.CSV() == other.Dialect.CSV())
 }

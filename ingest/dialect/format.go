@@ -57,9 +57,14 @@ func (f *File) openJSON(known *Config) (err error) {
 		cfg.Point = f.Dialect.Decimal[0]
 	}
 
+	if keys == nil && known.GuessKeys {
+		cfg.Keys = f.guessKeys(cfg)
+	}
 	f.json = jsonscan.New(f.content(), cfg)
-	f.Scanner = f.json
-	if keys != nil {
+	if f.Scanner = f.json; f.isGuessed {
+		f.Scanner = guessChecker{f.json, f.documents}
+	}
+	if cfg.Keys != nil {
 		f.NameKeys()
 	}
 	return nil

@@ -72,7 +72,7 @@ func (f *File) isNested(field int) bool {
 func (f *File) NeedsReexamination() bool {
 	dependsOnNames := f.Dialect.DateFormats != "" || len(f.usual.DateFormats) > 0 || f.MergesFields() ||
 		f.SplitsRanges()
-	return f.json != nil && (dependsOnNames || f.json.AcceptedStrays())
+	return f.json != nil && !f.isGuessed && (dependsOnNames || f.json.AcceptedStrays())
 }
 
 // ignoreFlattened leaves out the keys that the mapping takes paths from, unless they are wanted whole too. It returns

@@ -29,6 +29,10 @@ type Config struct {
 	Results     measure.Columns     // of Table, if it has a measure
 	List        *List               // nil unless the file is a list of people
 
+	// GuessKeys lets a first pass over JSON Lines name its fields at once, after the keys of the head. Its scan fails
+	// with ErrOtherKeys if the file proves them wrong.
+	GuessKeys bool
+
 	// Pinned sets Subjects for a FHIR file. Spellings then says which text is stored for each of their references,
 	// and Numbers which for each of their Patients.
 	Subjects  *FHIRSubjects
@@ -54,11 +58,7 @@ func (c Config) Pinned(earlier *File) Config {
 			c.Subjects = earlier.fhir.subjects
 			break
 		}
-		c.keys = append([]string{}, earlier.json.Keys()...)
-		c.documents = map[string]bool{}
-		for i, key := range c.keys {
-			c.documents[key] = earlier.json.IsNested(i)
-		}
+		c.keys, c.documents = keysOf(earlier.json)
 	case source.CSV:
 		c.layout = earlier.layout
 	}

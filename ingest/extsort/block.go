@@ -15,6 +15,41 @@ import (
 // and integers are narrowed, doubles take 8 bytes, wide decimals 16, and text is end offsets plus bytes.
 // Everything is little-endian.
 
+// appendBlock encodes some rows that are flat or have codes, and returns the number of text bytes among them.
+func appendBlock(dst []byte, cols []*batch.Vector, rows int) (out []byte, texts int) {
+	le := binary.LittleEndian
+	dst = le.AppendUint32(dst, uint32(rows))
+	for _, v := range cols {
+		if v.Valid == nil {
+			dst = append(dst, 0)
+		} else {
+			dst = append(append(dst, 1), v.Valid...)
+		}
+
+		switch class := v.Type.Class(); {
+		case v.Enc == batch.Dict:
+			dst = narrow.Append(dst, v.Codes)
+		case class == schema.ClassInt64:
+			dst = narrow.Append(dst, v.I)
+		case class == schema.ClassFloat64:
+			for _, f := range v.F {
+				dst = le.AppendUint64(dst, math.Float64bits(f))
+			}
+		case class == schema.ClassInt128:
+			for _, w := range v.W {
+				dst = le.AppendUint64(le.AppendUint64(dst, w.Lo), uint64(w.Hi))
+			}
+		default:
+			for _, end := range v.Off[1:] {
+				dst = le.AppendUint32(dst, end-v.Off[0])
+			}
+			dst = append(dst, v.Data[v.Off[0]:v.Off[rows]]...)
+			texts += v.TextBytes()
+		}
+	}
+	return dst, texts
+}
+
 // readBlock decodes a block whose checksum has been verified. The vectors do not alias src. They take over the memory
 // of spent, an earlier block that may be nil.
 func readBlock(

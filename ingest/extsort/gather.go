@@ -105,3 +105,17 @@ func (p *selection) texts(out *batch.Vector, parts []*batch.Vector) {
 	}
 	out.Data = out.Data[:total]
 }
+
+// textSlack is how far copyText may write beyond a text.
+const textSlack = 16
+
+// copyText copies src[from:to] to dst, which must have textSlack spare bytes. Most texts are short, and a fixed 16-byte
+// copy is faster than a variable one.
+func copyText(dst, src []byte, from, to uint32) int {
+	n := int(to - from)
+	if n <= textSlack && int(from)+textSlack <= len(src) {
+		*(*[textSlack]byte)(dst) = *(*[textSlack]byte)(src[from:])
+		return n
+	}
+	return copy(dst, src[from:to])
+}

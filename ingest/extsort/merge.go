@@ -119,7 +119,7 @@ func (m *merge) load(h *cursor) error {
 	if err != nil {
 		return err
 	}
-	if h.block != nil {
+	if _, isShared := h.src.(*memoryRun); h.block != nil && !isShared { // whose blocks are parts of one array
 		m.passed = append(m.passed, h.block)
 	}
 	h.block = block

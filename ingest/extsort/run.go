@@ -41,9 +41,9 @@ func (r *run) write(src *memoryRun) (err error) {
 	w := bufio.NewWriterSize(r.file, 256<<10)
 	r.dicts = src.dicts
 	var raw, packed []byte
-	for rows := src.nextBlockRows(); len(rows) > 0; rows = src.nextBlockRows() {
+	for cols, rows, _ := src.block(nil); rows > 0; cols, rows, _ = src.block(nil) {
 		var texts int
-		raw, texts = src.appendRows(raw[:0], rows)
+		raw, texts = appendBlock(raw[:0], cols, rows)
 		if packed, err = r.writeFrame(w, raw, packed, 2*texts > len(raw)); err != nil {
 			return err
 		}

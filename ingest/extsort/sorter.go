@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/panics"
 	"github.com/assaydb/assay/storage/schema"
@@ -11,11 +12,12 @@ import (
 
 // Config configures a Sorter.
 type Config struct {
-	Types       []schema.Type // of the batches' columns
-	Keys        []int         // columns, most significant first
-	MemoryBytes int64         // budget for buffered batches
-	Dir         string        // for runs
-	Serial      bool          // work only during calls; for tests
+	Types       []schema.Type    // of the batches' columns
+	Keys        []int            // columns, most significant first
+	MemoryBytes int64            // budget for buffered batches
+	Shared      *tempfile.Budget // for more of them, if that spares it the disk; may be nil
+	Dir         string           // for runs
+	Serial      bool             // work only during calls; for tests
 }
 
 // Limits.
@@ -32,6 +34,7 @@ type Sorter struct {
 	cfg     Config
 	buffer  []*batch.Batch
 	memory  int64
+	shared  tempfile.Reservation
 	counted map[any]int64 // dictionary bytes already counted, by family or dictionary
 	runs    []*run
 	writing chan error // result of the spill in progress, if any
@@ -54,7 +57,7 @@ func (s *Sorter) Add(b *batch.Batch) error {
 	for _, c := range b.Cols {
 		s.countDictionary(c)
 	}
-	if s.memory < s.cfg.MemoryBytes/2 {
+	if s.memory < s.cfg.MemoryBytes/2 || len(s.runs) == 0 && s.shared.GrowTo(s.cfg.Shared, s.memory) {
 		return nil
 	}
 	return s.spill()
@@ -122,6 +125,7 @@ func (s *Sorter) wait() error {
 	}
 	err := <-s.writing
 	s.writing = nil
+	s.shared.Release() // only the first run has any
 	return err
 }
 
@@ -184,6 +188,7 @@ func (s *Sorter) Close() {
 		s.it.close()
 	}
 	s.resetBuffer()
+	s.shared.Release()
 	for _, r := range s.runs {
 		r.remove()
 	}

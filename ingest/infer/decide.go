@@ -101,7 +101,6 @@ func (y *typing) apply(t *Target) error {
 		decisions = y.evidence.inference.Decide(targets)
 	}
 	t.Partial = slices.ContainsFunc(decisions, func(d convert.Decision) bool { return d.Partial })
-	t.Streamable = !y.evidence.headOnly || y.evidence.inference.ProvesDefaults(targets, decisions)
 	t.Forms = make([]convert.Form, len(t.Fields))
 	t.Proven = map[string]convert.Form{}
 	t.evidence = make([][]dialect.Evidence, len(t.Fields))
@@ -146,7 +145,6 @@ func (y *typing) apply(t *Target) error {
 		}
 		if d.Question != nil {
 			t.Questions = append(t.Questions, Question{d.Question, column.Name, targets[field].Type == schema.Type{}})
-			t.Streamable = false
 		}
 	}
 	for i, c := range y.def.Columns {

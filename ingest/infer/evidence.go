@@ -22,7 +22,6 @@ type Evidence struct {
 
 	file      *dialect.File
 	inference *convert.Inference
-	headOnly  bool // the file continues beyond the examined cells
 }
 
 // Columns decides each field as a column of a new table.
@@ -82,9 +81,7 @@ func Examine(ctx context.Context, file *dialect.File) (*Evidence, error) {
 
 	switch err := c.Drain(reader, func() {}); {
 	case errors.Is(err, dialect.ErrEndOfHead):
-		e := c.Interim(reader.Counts)
-		e.headOnly = true
-		return e, nil
+		return c.Interim(reader.Counts), nil
 	case err != nil:
 		return nil, err
 	}

@@ -29,8 +29,6 @@ type Target struct {
 	Unconfirmed   []UnconfirmedMark
 	NeedsRounding bool // some computed values have more decimal places than their column can get
 
-	// Streamable is false if the target rests on the head of a file whose other cells may prove different forms.
-	Streamable bool
 	// Partial is set if the evidence does not suffice. That of Examine always does.
 	Partial bool
 
@@ -120,7 +118,7 @@ func (t *Target) Plan(file *dialect.File) (*convert.Plan, error) {
 // Equal reports whether both targets convert and store rows identically.
 func (t *Target) Equal(other *Target) bool {
 	a, b := *t, *other
-	a.Warnings, a.evidence, a.Streamable = b.Warnings, b.evidence, b.Streamable
+	a.Warnings, a.evidence = b.Warnings, b.evidence
 	a.Weights, a.Proven, a.Questions = b.Weights, b.Proven, b.Questions
 	a.Kinds, a.Unconfirmed, a.NeedsRounding = b.Kinds, b.Unconfirmed, b.NeedsRounding
 	return reflect.DeepEqual(a, b)

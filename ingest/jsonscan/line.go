@@ -25,27 +25,32 @@ const maxDepth = 512
 
 // lineParser parses one object. Unescaped strings are appended to the chunk's data, after the line.
 type lineParser struct {
-	s      *Scanner
-	c      *csvscan.Chunk
-	start  int
-	at     int // in c.Data
-	end    int
-	values []value
-	key    []byte
-	walks  int                 // serial number of the latest walk of a pathNode tree
-	fault  csvscan.FaultDetail // the first of the line; its Class is empty if there is none
+	s        *Scanner
+	c        *csvscan.Chunk
+	start    int
+	at       int // in c.Data
+	end      int
+	values   []value
+	key      []byte
+	walks    int                 // serial number of the latest walk of a pathNode tree
+	compared []int               // where the values begin that a path has compared with its own
+	fault    csvscan.FaultDetail // the first of the line; its Class is empty if there is none
 }
 
 // value is one member of the object.
 type value struct {
-	key    int
-	field  csvscan.Field
-	nested bool
+	key      int
+	field    csvscan.Field
+	nested   bool
+	from, to int // of its text in the chunk
 }
 
-func (l *lineParser) reset(s *Scanner, c *csvscan.Chunk, start, end int) {
-	l.s, l.c, l.start, l.at, l.end, l.values = s, c, start, start, end, l.values[:0]
-	l.fault = csvscan.FaultDetail{}
+// reset begins a record that ends the chunk's data, or begins it again.
+func (l *lineParser) reset(s *Scanner, c *csvscan.Chunk, rec *csvscan.Record) {
+	s.row++
+	c.Data = c.Data[:rec.End]
+	l.s, l.c, l.start, l.at, l.end = s, c, int(rec.Start), int(rec.Start), int(rec.End)
+	l.values, l.compared, l.fault.Class = l.values[:0], l.compared[:0], ""
 }
 
 // syntaxError reports malformed JSON at the current position, in place of any earlier fault. It returns false.
@@ -56,6 +61,7 @@ func (l *lineParser) syntaxError(what string) bool {
 
 // refuse reports an unacceptable member, unless the line has a fault already.
 func (l *lineParser) refuse(k *key, class, format string, args ...any) {
+	l.s.refusedNested = l.s.refusedNested || class == classNested
 	if l.fault.Class == "" {
 		l.fault = newFault(k.name, class, format, args...)
 	}
@@ -78,12 +84,11 @@ func (l *lineParser) object() bool {
 	}
 
 	l.at++
-	for previous := -1; l.peek() != '}' || len(l.values) > 0; {
-		place, ok := l.nameAfter(previous)
+	for l.peek() != '}' || len(l.values) > 0 {
+		place, ok := l.name()
 		if !ok || !l.memberAndPaths(place) {
 			return false
 		}
-		previous = place
 
 		if c := l.peek(); c == '}' {
 			break
@@ -110,8 +115,9 @@ func (l *lineParser) member(place, end int) bool {
 	k.row = l.s.row
 
 	nested := opensNested(l.peek())
+	from := l.at
 	f, ok := l.value(k, end)
-	l.values = append(l.values, value{place, f, nested})
+	l.values = append(l.values, value{place, f, nested, from, l.at})
 	return ok
 }
 
@@ -129,26 +135,6 @@ func (l *lineParser) document(from int) csvscan.Field {
 		}
 	}
 	return csvscan.NewField(from, l.at, false)
-}
-
-// nameAfter is name for the key that follows another, or for the first if previous is -1. Lines tend to have their keys
-// in one order, so comparing with the last successor usually saves the parsing and the lookup.
-func (l *lineParser) nameAfter(previous int) (place int, ok bool) {
-	l.peek()
-	from := l.at
-	if guess := *l.s.successor(previous); guess < len(l.s.keys) {
-		if text := l.s.keys[guess].text; len(text) > 0 && bytes.HasPrefix(l.c.Data[from:l.end], text) {
-			l.at += len(text)
-			return guess, true
-		}
-	}
-
-	if place, ok = l.name(); ok && l.at-from <= maxKeyBytes {
-		k := &l.s.keys[place]
-		k.text = append(k.text[:0], l.c.Data[from:l.at]...)
-		*l.s.successor(previous) = place
-	}
-	return place, ok
 }
 
 // name reads a key and its colon.

@@ -151,7 +151,11 @@ func (l *lineParser) matchElement(steps []*pathNode, index int) {
 
 		from, found := l.at, index == n.index
 		if n.key != "" {
-			if found = l.findMember(n.key) && l.peek() == '"'; found {
+			if found = l.findMember(n.key); found {
+				found = l.peek() == '"'
+				l.compared = append(l.compared, l.at)
+			}
+			if found {
 				value, _ := l.text()
 				found = string(value) == n.value
 			}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -92,5 +93,30 @@ func TestRandomLinesKeepTheirResults(t *testing.T) {
 	}
 	if got := fmt.Sprintf("%x", digest.Sum(nil)[:8]); got != want {
 		t.Errorf("the digest is %s, want %s", got, want)
+	}
+}
+
+// A line that repeats the shape of an earlier one, with other values or with a fault, is read as if it came first.
+func TestShapesChangeNoResult(t *testing.T) {
+	r := randomJSON{rand.New(rand.NewPCG(3, 4))}
+	values := regexp.MustCompile(`"[vw]"|1\.5|true|null`)
+	another := func(old string) string {
+		return r.pick(old, old, old, `"v"`, `"w"`, `"\u0076"`, `""`, "7", "-", "null", "{}", "[1]", `"\x"`, "01")
+	}
+	for range 1000 {
+		first, cfg := r.lines(), r.config()
+		text := first + first + values.ReplaceAllStringFunc(first+first, another)
+		var results [2]string
+		for i := range results {
+			s := jsonscan.New(strings.NewReader(text), cfg)
+			if i == 1 {
+				s.Plain()
+			}
+			records, err := scan(t, s)
+			results[i] = fmt.Sprintln(records, err, s.Keys(), s.UnmatchedPaths(), s.AcceptedStrays())
+		}
+		if results[0] != results[1] {
+			t.Fatalf("%s\ngives %s\nwant  %s", text, results[0], results[1])
+		}
 	}
 }

@@ -37,7 +37,7 @@ const (
 )
 
 // maxFields bounds a chunk, which has a field for every key in every line. maxKeyBytes bounds a key that is quoted in a
-// fault, or kept as a guess.
+// fault.
 const (
 	maxFields   = 128 << 10
 	maxKeyBytes = 128
@@ -55,9 +55,11 @@ type Scanner struct {
 	keys   []key
 	paths  []pathState
 	index  map[string]int // by literal and by folded key
-	first  int            // the key that began the last line
 	row    int            // serial number of the current line
 	parser lineParser
+	shapes shapeTree
+
+	refusedNested bool
 }
 
 // key is one key of the file.
@@ -70,9 +72,6 @@ type key struct {
 
 	paths []keyPath // that start at it
 	root  *pathNode // of their tree; nil without paths
-
-	text []byte // as a line has spelled it, from the opening quote to the colon
-	next int    // the key that followed it last; only a guess, which may be out of range
 }
 
 // New returns a Scanner over UTF-8 text.
@@ -87,8 +86,20 @@ func New(r io.Reader, cfg Config) *Scanner {
 	return s
 }
 
-// Plain disables the fast path for splitting lines.
-func (s *Scanner) Plain() { s.lines.Plain() }
+// Over returns a new Scanner with the same configuration for other text.
+func (s *Scanner) Over(r io.Reader) *Scanner { return New(r, s.cfg) }
+
+// Plain disables the fast paths for splitting and reading lines.
+func (s *Scanner) Plain() {
+	s.lines.Plain()
+	s.shapes.size = maxShapeBytes
+}
+
+// Width returns the number of Keys.
+func (s *Scanner) Width() int { return len(s.keys) }
+
+// RefusedNested reports whether some line has had an object or an array under a key that refuses them.
+func (s *Scanner) RefusedNested() bool { return s.refusedNested }
 
 // Keys lists the keys seen so far, in their first spelling.
 func (s *Scanner) Keys() []string {
@@ -197,10 +208,7 @@ func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 		return
 	}
 
-	s.row++
-	known := len(s.keys)
-	s.parser.reset(s, c, int(rec.Start), int(rec.End))
-	if !s.parser.object() {
+	if known := len(s.keys); !s.parse(c, rec) {
 		if s.parser.fault.Class == classSyntax {
 			s.truncateKeys(known) // a malformed line defines no columns
 		}
@@ -228,6 +236,19 @@ func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 	rec.Fields = uint32(len(row))
 }
 
+// parse reads the members of a line, and reports whether it has no fault.
+func (s *Scanner) parse(c *csvscan.Chunk, rec *csvscan.Record) bool {
+	l := &s.parser
+	if l.reset(s, c, rec); s.shapes.read(l) {
+		return true
+	}
+	if l.reset(s, c, rec); !l.object() {
+		return false
+	}
+	s.shapes.add(l)
+	return true
+}
+
 // keyIndex returns a key's index, adding the key if it is new.
 func (s *Scanner) keyIndex(name []byte) int {
 	if i, ok := s.index[string(name)]; ok {
@@ -241,14 +262,6 @@ func (s *Scanner) keyIndex(name []byte) int {
 		return i
 	}
 	return s.add(text)
-}
-
-// successor returns where the guess for the key after another is stored. -1 stands for the start of a line.
-func (s *Scanner) successor(key int) *int {
-	if key < 0 {
-		return &s.first
-	}
-	return &s.keys[key].next
 }
 
 // fold maps all spellings of a column name to one string.

@@ -49,7 +49,7 @@ var table = []Option{
 	},
 	{
 		Name: "spool", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
-		Meaning: "examine the whole file before converting any of it, which answers the error mixed-notation",
+		Meaning: "examine the whole file before converting any of it",
 	},
 
 	{

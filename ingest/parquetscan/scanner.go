@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
@@ -19,6 +18,8 @@ const (
 	// MaxPageMemory bounds the decompressed size of the current pages of all columns.
 	MaxPageMemory = 256 << 20
 
+	pageRows     = 2048      // so that a chunk fits into the L2 cache
+	maxEntries   = 1 << 20   // of the dictionaries whose texts are kept, in all columns
 	maxFields    = 128 << 10 // of a chunk
 	maxDataBytes = 1 << 20   // of a chunk; may be exceeded by one record
 )
@@ -30,12 +31,11 @@ type Scanner struct {
 	size    int64
 	columns []schema.Column
 	readers []segment.ChunkReader
-	vectors []*batch.Vector
-	texts   []dictionaryTexts
+	cells   []columnCells
 	group   int   // current row group
-	first   int64 // row within the group at which the vectors start
-	rows    int   // of the vectors
-	at      int   // next row of the vectors
+	first   int64 // row within the group at which the pages start
+	rows    int   // of the pages
+	at      int   // next row of the pages
 	row     int64 // next row of the file
 	start   int64 // of the group in the file
 	bytes   int64 // of the group
@@ -43,6 +43,9 @@ type Scanner struct {
 	all     int64 // bytes of all records
 
 	wallClocks bool
+
+	limit    int64 // see Head
+	errLimit error
 }
 
 // Open reads a file's footer. Damage is reported as errs.Invalid, since the sender is at fault.
@@ -53,19 +56,9 @@ func Open(ctx context.Context, r io.ReaderAt, size int64) (*Scanner, error) {
 	}
 
 	columns := f.Columns()
-	s := &Scanner{
-		ctx:     ctx,
-		size:    size,
-		columns: columns,
-		readers: make([]segment.ChunkReader, len(columns)),
-		vectors: make([]*batch.Vector, len(columns)),
-		texts:   make([]dictionaryTexts, len(columns)),
-		group:   -1,
-	}
-	s.f = f.WithPageRows(min(csvscan.MaxRecords, maxFields/max(1, len(columns))))
-	for i := range s.readers {
-		s.readers[i].NoStatistics, s.readers[i].NoCache, s.readers[i].NoRuns = true, true, true
-	}
+	s := &Scanner{ctx: ctx, size: size, columns: columns, limit: math.MaxInt64}
+	s.f = f.WithPageRows(min(pageRows, maxFields/max(1, len(columns))))
+	s.rewind()
 
 	for g := range s.f.RowGroups() {
 		_, n := s.extent(g)
@@ -77,6 +70,22 @@ func Open(ctx context.Context, r io.ReaderAt, size int64) (*Scanner, error) {
 			"the Parquet file's footer claims %d bytes of rows in a file of %d", s.all, size)
 	}
 	return s, nil
+}
+
+func (s *Scanner) rewind() {
+	s.readers, s.cells = make([]segment.ChunkReader, len(s.columns)), make([]columnCells, len(s.columns))
+	for i := range s.readers {
+		s.readers[i].NoStatistics, s.readers[i].NoCache, s.readers[i].NoRuns = true, true, true
+	}
+	s.group = -1
+}
+
+// Head returns another Scanner of an unread file, which fails with an error after about so many rows.
+func (s *Scanner) Head(rows int64, end error) *Scanner {
+	head := *s
+	head.rewind()
+	head.limit, head.errLimit = rows, end
+	return &head
 }
 
 func damaged(err error) error {
@@ -155,9 +164,7 @@ func (s *Scanner) Next(c *csvscan.Chunk) error {
 			Fields: uint32(len(s.columns)),
 		}
 		rec.Span = prorate(s.bytes, i+1, n) - prorate(s.bytes, i, n)
-		for k, v := range s.vectors {
-			s.cell(c, v, k)
-		}
+		s.appendRow(c)
 
 		if len(c.Data) > math.MaxInt32/2 {
 			return errs.New(errs.Limit, "line-too-long", "row %d is longer than %d bytes", rec.Line, math.MaxInt32/2)
@@ -182,6 +189,9 @@ func (s *Scanner) load() error {
 		return context.Cause(s.ctx)
 	}
 
+	if s.row >= s.limit && s.row < s.f.Rows() {
+		return s.errLimit
+	}
 	s.first += int64(s.rows)
 	s.at, s.rows = 0, 0
 	if s.group < 0 || s.first == s.f.RowGroupRows(s.group) {
@@ -193,7 +203,7 @@ func (s *Scanner) load() error {
 		s.start, s.bytes = s.extent(s.group)
 		for k := range s.readers {
 			s.readers[k].Reset(s.f, s.group, k)
-			s.texts[k].reset()
+			s.cells[k].beginRowGroup()
 		}
 	}
 
@@ -204,13 +214,13 @@ func (s *Scanner) load() error {
 		if err != nil {
 			return damaged(err)
 		}
-		s.vectors[k] = v
 		if memory += r.RetainedBytes(); memory > MaxPageMemory {
 			return errs.New(errs.Limit, "parquet-memory",
 				"the pages of row group %d take more than %d bytes unpacked (max-parquet-memory)",
 				s.group+1, MaxPageMemory).
 				WithHint("write the file with smaller pages, or with fewer columns")
 		}
+		s.setCells(k, v)
 	}
 	s.rows = int(min(int64(s.f.PageRows()), s.f.RowGroupRows(s.group)-s.first))
 	return nil

@@ -45,6 +45,20 @@ type Choice struct {
 	Warnings, Notes []string // they quote no identifier
 }
 
+// Respells reports whether some patient is not stored as a first pass over the file has read it. c may be nil.
+func (c *Choice) Respells() bool {
+	if c == nil {
+		return false
+	}
+	for sent, stored := range c.Spellings {
+		// A first pass reads a reference such as #p as the patient's identifier.
+		if stored != "" && stored != sent || strings.HasPrefix(sent, "#") {
+			return true
+		}
+	}
+	return len(c.Numbers) > 0
+}
+
 // Record puts the choice into the source's record, and reports whether that has changed.
 func (c *Choice) Record(r *fhir.Record) (changed bool, _ error) {
 	changed = c.Servers != nil && r.Replace(c.Servers)

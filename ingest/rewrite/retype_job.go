@@ -95,14 +95,6 @@ func (rw *Rewriter) retypeInRounds(ctx context.Context, req *RetypeRequest) (*Re
 	}
 }
 
-// IsRetyping reports whether a retype of the table may be running. A load then keeps its file, to convert it again.
-func (rw *Rewriter) IsRetyping(snap *catalog.Snapshot, t *schema.Table) bool {
-	claims := func(c catalog.Claim) bool { return c.Table == t.ID }
-	retypes := func(j pieces.Job) bool { return j.Kind == RetypeJob && j.Ended.IsZero() }
-	return slices.ContainsFunc(snap.Claims(), claims) &&
-		slices.ContainsFunc(rw.cfg.Pieces.List(), retypes)
-}
-
 // claim tells the table's loads and its compaction of the retype.
 func (op *retyping) claim(ctx context.Context) error {
 	if op.req.Rehearse {

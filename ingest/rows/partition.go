@@ -8,7 +8,6 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -38,10 +37,16 @@ type block struct {
 	sum    uint64
 }
 
+// Spool is where a Partition keeps its records.
+type Spool interface {
+	io.Writer
+	io.ReaderAt
+}
+
 // NewPartition scans a file once. It asks partOf about each data record in order, or in a wide file about each line
 // that has results. The answer is below parts, and negative to leave the record out.
 func NewPartition(
-	ctx context.Context, file *dialect.File, spool csvscan.Spool, parts int, partOf func() (int, error),
+	ctx context.Context, file *dialect.File, spool Spool, parts int, partOf func() (int, error),
 ) (*Partition, error) {
 	p := &Partition{spool: spool, parts: make([][]block, parts)}
 	w := partitionWriter{

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest/extsort"
+	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -15,6 +16,7 @@ const MaxPartitions = 10_000
 // Config bounds the external sort.
 type Config struct {
 	MemoryBytes int64
+	Shared      *tempfile.Budget // further memory; may be nil
 	TempDir     string
 	Serial      bool // sort in the caller's goroutine
 }
@@ -22,7 +24,7 @@ type Config struct {
 // NewSorter returns a sort of batches by some of their columns. It must be closed.
 func (c Config) NewSorter(types []schema.Type, keys []int) *extsort.Sorter {
 	return extsort.New(extsort.Config{
-		Types: types, Keys: keys, MemoryBytes: c.MemoryBytes, Dir: c.TempDir, Serial: c.Serial,
+		Types: types, Keys: keys, MemoryBytes: c.MemoryBytes, Shared: c.Shared, Dir: c.TempDir, Serial: c.Serial,
 	})
 }
 

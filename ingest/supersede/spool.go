@@ -16,8 +16,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Spool keeps rows in a temporary file, in their order. Each column of a batch is stored by itself, so that the keys
-// can be read alone. It is a frame, or only its codes; see spool_codes.go.
+// Spool keeps rows in their order, in memory or in a temporary file. There each column of a batch is stored by itself,
+// so that the keys can be read alone. It is a frame, or only its codes; see spool_codes.go.
 type Spool struct {
 	dir     string
 	table   *schema.Table
@@ -28,11 +28,17 @@ type Spool struct {
 	bytes   int64
 	rows    int64
 
+	keptBytes int64
+	reserved  tempfile.Reservation
+
 	dictionaries []*batch.Dictionary // by column; see keepDictionary
 }
 
 // spooledBatch locates a batch in the file, and among the rows.
-type spooledBatch struct{ offset, firstRow, rows int64 }
+type spooledBatch struct {
+	offset, firstRow, rows int64
+	kept                   *batch.Batch // if it is not in the file
+}
 
 // NewSpool returns an empty spool for the rows of a table. It must be closed.
 func NewSpool(dir string, t *schema.Table) *Spool { return &Spool{dir: dir, table: t} }
@@ -52,6 +58,18 @@ const (
 	asFrame byte = iota
 	asCodes
 )
+
+// Keep takes ownership of a batch without a selection. It stays in memory as it is, if the budget allows.
+func (s *Spool) Keep(b *batch.Batch, budget *tempfile.Budget) error {
+	bytes := b.MemBytes() * 9 / 8 // with the spare capacity of its vectors
+	if !s.reserved.GrowTo(budget, s.keptBytes+bytes) {
+		return s.Add(b)
+	}
+	s.batches = append(s.batches, spooledBatch{firstRow: s.rows, rows: int64(b.Len), kept: b})
+	s.keptBytes += bytes
+	s.rows += int64(b.Len)
+	return nil
+}
 
 // Add copies a batch without a selection.
 func (s *Spool) Add(b *batch.Batch) error {
@@ -105,8 +123,14 @@ func (s *Spool) read(left []spooledBatch, columns []int, retained bool) storage.
 		if len(left) == 0 || ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		start, rows := left[0].offset, int(left[0].rows)
-		left = left[1:]
+		start, rows, kept := left[0].offset, int(left[0].rows), left[0].kept
+		if left = left[1:]; kept != nil {
+			out := &batch.Batch{Len: rows, Cols: make([]*batch.Vector, len(columns))}
+			for k, i := range columns {
+				out.Cols[k] = kept.Cols[i]
+			}
+			return out, nil
+		}
 		if _, err := s.file.ReadAt(header, start); err != nil {
 			return nil, fmt.Errorf("read spool: %w", err)
 		}
@@ -147,9 +171,10 @@ func (s *Spool) readFrame(buf []byte, at int64, column int) (*batch.Vector, erro
 	return b.Cols[0], nil
 }
 
-// Close removes the file. s may be nil.
+// Close removes the file, and gives the memory back. s may be nil.
 func (s *Spool) Close() {
 	if s != nil {
 		s.file.Close()
+		s.reserved.Release()
 	}
 }

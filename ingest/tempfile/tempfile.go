@@ -3,10 +3,12 @@
 package tempfile
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"sync"
 
@@ -15,34 +17,41 @@ import (
 	"github.com/assaydb/assay/storage/diskspace"
 )
 
-// MemoryBytes is the most that a File keeps in memory.
+// MemoryBytes is the most that a File from New keeps in memory, and the size of a page.
 const MemoryBytes = 1 << 20
 
-// maxInMemory bounds the Files of the process that are in memory at once. Any number of loads may wait in the queue,
-// and an archive may have hundreds of members.
+// maxInMemory bounds the Files from New that are in memory at once. Any number of loads may wait in the queue, and an
+// archive may have hundreds of members.
 const maxInMemory = 16
 
 // largeBytes is the size from which Close does not wait for the kernel to free a file, at 0.1 s per GB.
 const largeBytes = 32 << 20
 
+type page = [MemoryBytes]byte
+
 var (
-	buffers  = sync.Pool{New: func() any { return new([MemoryBytes]byte) }}
-	inMemory = semaphore.NewWeighted(maxInMemory)
+	sparePages = sync.Pool{New: func() any { return new(page) }}
+	smallFiles = &Budget{free: semaphore.NewWeighted(maxInMemory * MemoryBytes), each: MemoryBytes}
 )
 
 // File is a temporary file. It is safe for concurrent use, and must be closed.
 type File struct {
-	dir string
+	dir    string
+	budget *Budget
 
-	mu     sync.RWMutex
-	memory *[MemoryBytes]byte // nil before the first write, and once disk is set
-	disk   *os.File
-	size   int64
-	closed bool
+	mu       sync.RWMutex
+	pages    []*page // none once disk is set
+	reserved Reservation
+	disk     *os.File
+	size     int64
+	closed   bool
 }
 
 // New returns an empty File. If it outgrows the memory, it moves to a name in dir that begins with "spool-".
-func New(dir string) *File { return &File{dir: dir} }
+func New(dir string) *File { return smallFiles.NewFile(dir) }
+
+// NewFile is New for a file that stays in memory as far as the budget allows. A nil Budget allows what New does.
+func (b *Budget) NewFile(dir string) *File { return &File{dir: dir, budget: cmp.Or(b, smallFiles)} }
 
 // Write appends to the file.
 func (f *File) Write(p []byte) (int, error) {
@@ -64,9 +73,13 @@ func (f *File) writeAt(p []byte, offset int64) (n int, err error) {
 		return 0, fs.ErrClosed
 	case len(p) == 0:
 		return 0, nil
-	case f.disk == nil && offset+int64(len(p)) <= MemoryBytes && f.acquireMemory():
-		clear(f.memory[min(f.size, offset):offset]) // it has held another load's data
-		n = copy(f.memory[offset:], p)
+	case f.disk == nil && f.growTo(offset+int64(len(p))):
+		for gap := range f.inMemory(f.size, offset) {
+			clear(gap) // it has held another load's data
+		}
+		for part := range f.inMemory(offset, offset+int64(len(p))) {
+			n += copy(part, p[n:])
+		}
 	default:
 		if err := f.moveToDisk(); err != nil {
 			return 0, err
@@ -77,11 +90,29 @@ func (f *File) writeAt(p []byte, offset int64) (n int, err error) {
 	return n, err
 }
 
-func (f *File) acquireMemory() bool {
-	if f.memory == nil && inMemory.TryAcquire(1) {
-		f.memory = buffers.Get().(*[MemoryBytes]byte)
+// growTo reports whether the pages now reach to an offset.
+func (f *File) growTo(end int64) bool {
+	pages := (end + MemoryBytes - 1) / MemoryBytes
+	if !f.reserved.GrowTo(f.budget, pages*MemoryBytes) {
+		return false
 	}
-	return f.memory != nil
+	for int64(len(f.pages)) < pages {
+		f.pages = append(f.pages, sparePages.Get().(*page))
+	}
+	return true
+}
+
+// inMemory yields the parts of the pages from one offset up to another.
+func (f *File) inMemory(from, to int64) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for from < to {
+			part := f.pages[from/MemoryBytes][from%MemoryBytes:]
+			if part = part[:min(int64(len(part)), to-from)]; !yield(part) {
+				return
+			}
+			from += int64(len(part))
+		}
+	}
 }
 
 // moveToDisk changes nothing if it fails.
@@ -93,8 +124,8 @@ func (f *File) moveToDisk() error {
 	if err != nil {
 		return fmt.Errorf("create spool: %w", err)
 	}
-	if f.memory != nil {
-		if _, err := disk.Write(f.memory[:f.size]); err != nil {
+	for part := range f.inMemory(0, f.size) {
+		if _, err := disk.Write(part); err != nil {
 			return errors.Join(err, disk.Close(), os.Remove(disk.Name()))
 		}
 	}
@@ -104,11 +135,11 @@ func (f *File) moveToDisk() error {
 }
 
 func (f *File) releaseMemory() {
-	if f.memory != nil {
-		buffers.Put(f.memory)
-		inMemory.Release(1)
-		f.memory = nil
+	for _, p := range f.pages {
+		sparePages.Put(p)
 	}
+	f.pages = nil
+	f.reserved.Release()
 }
 
 // ReadAt implements io.ReaderAt.
@@ -122,8 +153,9 @@ func (f *File) ReadAt(p []byte, offset int64) (n int, _ error) {
 		return f.disk.ReadAt(p, offset)
 	case offset < 0:
 		return 0, fs.ErrInvalid
-	case offset < f.size:
-		n = copy(p, f.memory[offset:f.size])
+	}
+	for part := range f.inMemory(offset, min(f.size, offset+int64(len(p)))) {
+		n += copy(p[n:], part)
 	}
 	if n < len(p) {
 		return n, io.EOF

@@ -81,3 +81,41 @@ func TestManySmallFilesGoToDisk(t *testing.T) {
 		t.Errorf("%d files are left", n)
 	}
 }
+
+func TestFilesShareABudget(t *testing.T) {
+	dir, budget := t.TempDir(), tempfile.NewBudget(9*tempfile.MemoryBytes)
+	data := make([]byte, 3*tempfile.MemoryBytes)
+	for i := range data {
+		data[i] = byte(i % 251)
+	}
+	write := func(parts ...[]byte) *tempfile.File {
+		f := budget.NewFile(dir)
+		t.Cleanup(func() { f.Close() })
+		for _, p := range parts {
+			if _, err := f.Write(p); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, err := io.ReadAll(f.Reader()); err != nil || !bytes.Equal(got, bytes.Join(parts, nil)) {
+			t.Fatalf("%d bytes differ from those written: %v", len(got), err)
+		}
+		return f
+	}
+	wantOnDisk := func(want int, why string) {
+		if n := filesIn(t, dir); n != want {
+			t.Errorf("%d files are on disk, want %d: %s", n, want, why)
+		}
+	}
+
+	write(data, data[:1])
+	wantOnDisk(1, "one file may take only a third")
+	first := write(data[:7], data[7:])
+	write(data)
+	write(data)
+	wantOnDisk(1, "the spilled file has given its memory back")
+	write(data[:1])
+	wantOnDisk(2, "the budget is spent")
+	first.Close()
+	write(data)
+	wantOnDisk(2, "a closed file has given its memory back")
+}

@@ -26,7 +26,11 @@ func (c *columnBuffer) reviewDict() {
 	if !c.dictEncoded {
 		return
 	}
-	if c.flat.Len >= dictTrialValues || c.wideTable {
+	isDue := c.flat.Len >= dictTrialValues
+	if c.ofSortedResults && !c.sorted {
+		isDue = c.flat.Len >= 2*maxSliceEntries && !c.isLargeForSlices()
+	}
+	if isDue || c.wideTable {
 		if c.shouldAbandonDict(c.minEntries(), c.nonNullRows()) && c.canExpand() {
 			c.abandonDict()
 			return
@@ -48,6 +52,10 @@ func (c *columnBuffer) shrink() {
 // finishDict decides whether the finished chunk has a dictionary. Afterwards no value is pending, and none
 // may be added before reset.
 func (c *columnBuffer) finishDict() {
+	if c.dictBurdensSlices() { // which spares it the pending values
+		c.abandonDict()
+		c.plainFor = 0 // the next row group may have other tests
+	}
 	c.shrink()
 	d := c.dict.Len()
 	if c.dictEncoded && (c.flat.Len > 0 || !c.dictPaysOff(d) || c.shouldAbandonDict(d, len(c.codes))) && c.canExpand() {
@@ -56,7 +64,7 @@ func (c *columnBuffer) finishDict() {
 	c.internPending()
 	if c.hasManyAscendingTimes() || c.dictBurdensSlices() {
 		c.abandonDict()
-		c.plainFor = 0 // the next row group may have other tests
+		c.plainFor = 0
 	}
 
 	// Readers want numbers in order, and would translate every code on every cold read. Few codes translate quickly.
@@ -112,10 +120,16 @@ const shortTextBytes = 40
 // dictBurdensSlices reports whether a query for a rare value of the sort key would spend most of its bytes on this
 // dictionary. Long texts keep theirs, since they would take far more space without it.
 func (c *columnBuffer) dictBurdensSlices() bool {
-	const maxEntries = SortedPageRows / 2
+	return c.readInSlices && c.isLargeForSlices() && c.canExpand()
+}
+
+// maxSliceEntries is the largest dictionary of short values that a row group keeps if it is read in slices. That is
+// known only at its end, so further values stay pending until then.
+const maxSliceEntries = SortedPageRows / 2
+
+func (c *columnBuffer) isLargeForSlices() bool {
 	entries := c.dict.Len()
-	isLarge := c.dictEncoded && entries > maxEntries
-	return c.readInSlices && isLarge && len(c.dict.Entries.Data) <= shortTextBytes*entries && c.canExpand()
+	return c.dictEncoded && entries > maxSliceEntries && len(c.dict.Entries.Data) <= shortTextBytes*entries
 }
 
 // sortEntries returns a dictionary's entries in ascending order and the new code of each, which is nil if they are in

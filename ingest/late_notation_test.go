@@ -44,14 +44,12 @@ func TestLateNotationIsReadLikeAnEarlyOne(t *testing.T) {
 	}
 }
 
-func TestStreamNeverKeepsOutvotedPoints(t *testing.T) {
+func TestLateCommasOutvoteEarlyPoints(t *testing.T) {
 	r := newRig(t, 0)
 	r.create("t", []string{"k VARCHAR", "v DOUBLE"}, nil, nil)
 	file := "k;v\na;1.5\nb;1.234\n" + strings.Repeat(strings.Repeat("c", 1000)+";\n", 1500) + strings.Repeat("d;2,5\n", 20)
 
-	_, err := r.send("t", file, "")
-	wantMention(t, wantRefusal(t, err, "mixed-notation").Hint, "spool=1")
-	if got := r.mustSend("t", file, "spool=1"); got.Rejected != 2 || got.Columns[1].Max != "2.5" {
+	if got := r.mustSend("t", file, ""); got.Rejected != 2 || got.Columns[1].Max != "2.5" {
 		t.Errorf("%d rejected, %+v", got.Rejected, got.Columns[1])
 	}
 }

@@ -21,7 +21,7 @@ func (f *File) warnOfMissingDays(r *receipt.Receipt, column string) {
 	usual := f.Record.Gaps
 	r.Record.Gaps = usual
 	month, dated := calendar.Parse(f.Period)
-	days, _ := f.Totals.Dates.Days(column)
+	days := f.Totals.Dates.Days(column)
 	isPastMonth := dated && month.Unit() == calendar.Month && month.End().Before(time.Now())
 	isWholeMonth := isPastMonth && (f.Replaces || f.EndsExport)
 	if !isWholeMonth || days.Len() == 0 || r.Excluded > r.Accepted {

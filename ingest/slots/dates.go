@@ -16,26 +16,20 @@ import (
 
 // DateCheck counts the rows that are dated outside their delivery's period.
 type DateCheck struct {
-	Counts []DateCount // per checked column
-
 	period  calendar.Period
 	zone    *time.Location
 	columns []dateColumn
 }
 
-// DateCount summarizes the values of one column.
-type DateCount struct {
-	Dated  int64
-	Inside int64
-	Min    int64 // Min and Max are maintained only while Inside is 0
-	Max    int64
-	Days   DaySet
-}
-
+// dateColumn summarizes the values of one checked column.
 type dateColumn struct {
 	schema.Column
 	index      int
 	first, end int64 // the period, in the column's unit
+
+	dated, inside    int64
+	earliest, latest int64 // maintained only while inside is 0
+	days             DaySet
 }
 
 // Outside is the part of a delivery that is dated outside its period.
@@ -63,9 +57,10 @@ func NewDateCheck(period string, table *schema.Table, fields []int, zone *time.L
 	c := &DateCheck{period: p, zone: cmp.Or(zone, time.UTC)}
 	for i, column := range table.Columns {
 		if column.Type.IsTemporal() && fields[i] >= 0 && !birthDate.MatchString(column.Name) {
-			first, end := c.startOf(p.First(), column.Type), c.startOf(p.End(), column.Type)
-			c.columns = append(c.columns, dateColumn{column, i, first, end})
-			c.Counts = append(c.Counts, DateCount{Min: math.MaxInt64, Max: math.MinInt64})
+			c.columns = append(c.columns, dateColumn{
+				Column: column, index: i, earliest: math.MaxInt64, latest: math.MinInt64,
+				first: c.startOf(p.First(), column.Type), end: c.startOf(p.End(), column.Type),
+			})
 		}
 	}
 	return c
@@ -88,10 +83,10 @@ func (c *DateCheck) formatDay(value int64, t schema.Type) string {
 // Observe counts the rows of a batch.
 func (c *DateCheck) Observe(b *batch.Batch) {
 	for i := range c.columns {
-		column, n := &c.columns[i], &c.Counts[i]
+		column := &c.columns[i]
 		v := b.Cols[column.index]
-		if n.Inside > 0 && (v.Enc == batch.Flat || v.Enc == batch.Dict) {
-			n.count(v, column)
+		if column.inside > 0 && (v.Enc == batch.Flat || v.Enc == batch.Dict) {
+			column.count(v)
 			continue
 		}
 
@@ -100,19 +95,19 @@ func (c *DateCheck) Observe(b *batch.Batch) {
 				continue
 			}
 			value := v.Int64(row)
-			n.Dated++
-			n.Min, n.Max = min(n.Min, value), max(n.Max, value)
+			column.dated++
+			column.earliest, column.latest = min(column.earliest, value), max(column.latest, value)
 			if column.first <= value && value < column.end {
-				n.Inside++
-				n.Days.add(uint64(value-column.first), column.Type.Kind == schema.Timestamp)
+				column.inside++
+				column.days.add(uint64(value-column.first), column.Type.Kind == schema.Timestamp)
 			}
 		}
 	}
 }
 
 // count is the loop that nearly all rows pass, in the load's serial part.
-func (n *DateCount) count(v *batch.Vector, column *dateColumn) {
-	first, length, micros := column.first, uint64(column.end-column.first), column.Type.Kind == schema.Timestamp
+func (c *dateColumn) count(v *batch.Vector) {
+	first, length, micros := c.first, uint64(c.end-c.first), c.Type.Kind == schema.Timestamp
 	values, valid := v.I, v.Valid
 	var codes []int32
 	if v.Enc == batch.Dict {
@@ -130,50 +125,51 @@ func (n *DateCount) count(v *batch.Vector, column *dateColumn) {
 		dated++
 		if offset := uint64(values[row] - first); offset < length {
 			inside++
-			n.Days.add(offset, micros)
+			c.days.add(offset, micros)
 		}
 	}
-	n.Dated += dated
-	n.Inside += inside
+	c.dated += dated
+	c.inside += inside
 }
 
 // CellsOutside counts the dates outside the period so far, in all columns.
 func (c *DateCheck) CellsOutside() (cells int64) {
-	for i := range c.Counts {
-		cells += c.Counts[i].Dated - c.Counts[i].Inside
+	for i := range c.columns {
+		cells += c.columns[i].dated - c.columns[i].inside
 	}
 	return cells
 }
 
+// named returns a checked column, or else one without dates.
+func (c *DateCheck) named(column string) dateColumn {
+	if i := slices.IndexFunc(c.columns, func(d dateColumn) bool { return d.Name == column }); i >= 0 {
+		return c.columns[i]
+	}
+	return dateColumn{}
+}
+
 // OutsideIn counts the dates of one column that lie outside the period, and all its dates.
 func (c *DateCheck) OutsideIn(column string) (outside, dated int64) {
-	i := slices.IndexFunc(c.columns, func(d dateColumn) bool { return d.Name == column })
-	if i < 0 {
-		return 0, 0
-	}
-	return c.Counts[i].Dated - c.Counts[i].Inside, c.Counts[i].Dated
+	d := c.named(column)
+	return d.dated - d.inside, d.dated
 }
 
 // Result returns nil if there were no dates, and a warning if too many were outside. The column that fits best counts,
 // because an admission or a report may well be dated in another period than the sample.
 func (c *DateCheck) Result() (_ *Outside, warning string) {
-	best := slices.IndexFunc(c.Counts, func(n DateCount) bool { return n.Dated > 0 })
-	if best < 0 {
+	dated := slices.DeleteFunc(slices.Clone(c.columns), func(d dateColumn) bool { return d.dated == 0 })
+	if len(dated) == 0 {
 		return nil, ""
 	}
-	for i, n := range c.Counts {
-		if n.Inside > c.Counts[best].Inside {
-			best = i
-		}
-	}
 
-	column, n := &c.columns[best], c.Counts[best]
-	out := &Outside{Column: column.Name, Rows: n.Dated - n.Inside, Dated: n.Dated}
+	column := slices.MaxFunc(dated, func(a, b dateColumn) int { return cmp.Compare(a.inside, b.inside) })
+	out := &Outside{Column: column.Name, Rows: column.dated - column.inside, Dated: column.dated}
 	out.Share = float64(out.Rows) / float64(out.Dated)
 	switch {
-	case n.Inside == 0:
+	case column.inside == 0:
 		warning = fmt.Sprintf("no row has a date in period %s: column %q ranges from %s to %s; check the file "+
-			"and period=", c.period, column.Name, c.formatDay(n.Min, column.Type), c.formatDay(n.Max, column.Type))
+			"and period=", c.period, column.Name, c.formatDay(column.earliest, column.Type),
+			c.formatDay(column.latest, column.Type))
 	case out.Share > toleratedShare:
 		warning = fmt.Sprintf("%d of %d rows (%.1f %%) %s dated outside period %s in column %q; check whether day and "+
 			"month were swapped, or send each period as a file of its own; split=month divides it for you",

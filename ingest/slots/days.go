@@ -2,8 +2,6 @@ package slots
 
 import (
 	"math/bits"
-	"slices"
-	"time"
 
 	"github.com/assaydb/assay/storage/timefmt"
 )
@@ -45,12 +43,5 @@ func (s DaySet) LongestGap(length int) (first, days int) {
 	return first, days
 }
 
-// Days returns the days of the period on which a column has rows. gaps is false if that is all, or not known.
-func (c *DateCheck) Days(column string) (_ DaySet, gaps bool) {
-	i := slices.IndexFunc(c.columns, func(d dateColumn) bool { return d.Name == column })
-	if i < 0 {
-		return DaySet{}, false
-	}
-	days := c.Counts[i].Days
-	return days, days.Len() < int(c.period.End().Sub(c.period.First())/(24*time.Hour))
-}
+// Days returns the days of the period on which a column has rows.
+func (c *DateCheck) Days(column string) DaySet { return c.named(column).days }

@@ -66,14 +66,6 @@ func (s *Scanner) Restart(r io.Reader, d Dialect, limit int) {
 	}
 }
 
-// Reset switches to r, which holds complete records of the same dialect, starting at the given offset and line of a
-// larger file.
-func (s *Scanner) Reset(r io.Reader, offset, line int64) {
-	s.r, s.tail, s.offset, s.line = r, s.tail[:0], offset, line
-	s.eof, s.readErr, s.tooLong = false, nil, false
-	s.literalEnd, s.eofMarks = 0, 0
-}
-
 // Plain disables the fast path and SIMD, as a reference for differential tests.
 func (s *Scanner) Plain() { s.slowPathOnly, s.index.scalar = true, true }
 

@@ -61,7 +61,7 @@ type ColumnFinder func(name string, field int) string
 func NewEditor(origin *Origin, columnOf ColumnFinder) *Editor {
 	e := &Editor{origin: origin, columnOf: columnOf}
 	if d := origin.Dialect; d.Format == "" {
-		e.scanner = csvscan.New(nil, d.CSV(), MaxRawBytes)
+		e.scanner = new(csvscan.Scanner)
 		if d.RowNames != nil && *d.RowNames && origin.Header != "" {
 			e.header = append(e.header, "")
 		}
@@ -71,7 +71,7 @@ func NewEditor(origin *Origin, columnOf ColumnFinder) *Editor {
 }
 
 func (e *Editor) split(text string) (cells []string) {
-	e.scanner.Reset(strings.NewReader(text), 0, 1)
+	e.scanner.Restart(strings.NewReader(text), e.origin.Dialect.CSV(), MaxRawBytes)
 	if e.scanner.Next(&e.chunk) != nil || len(e.chunk.Records) != 1 {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package reject
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -30,7 +31,7 @@ type Problems struct {
 
 // Add counts a reject.
 func (p *Problems) Add(r *Record) {
-	key := [2]string{r.Column, r.kind()}
+	key := [2]string{r.Column, cmp.Or(r.class, r.Reason)}
 	i, ok := p.index[key]
 	if !ok {
 		if len(p.Kinds) == MaxProblems {
@@ -48,14 +49,6 @@ func (p *Problems) Add(r *Record) {
 	if q.Count++; len(q.Lines) < MaxProblemLines {
 		q.Lines = append(q.Lines, r.Line)
 	}
-}
-
-// kind returns the reason without record-specific details.
-func (r *Record) kind() string {
-	if r.class != "" {
-		return r.class
-	}
-	return r.Reason
 }
 
 // String lists the problems, one per line.

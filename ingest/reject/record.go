@@ -63,10 +63,7 @@ func Describe(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *di
 		out.Column, out.Reason, out.class = detail.Column, detail.Reason, detail.Class
 	}
 
-	if detail := file.Limits.FaultHint(r.Fault); detail != "" {
-		out.Reason += detail
-	}
-
+	out.Reason += file.Limits.FaultHint(r.Fault)
 	switch r.Reason {
 	case convert.CellTooLong:
 		out.Reason += file.Limits.CellHint()

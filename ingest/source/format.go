@@ -28,19 +28,13 @@ const formatBytes = 4 << 10
 
 // ParseFormat parses a declared format. An empty result means auto-detect.
 func ParseFormat(s string) (Format, error) {
-	switch strings.ToLower(s) {
+	switch format := Format(strings.ToLower(s)); format {
 	case "", "auto":
 		return "", nil
-	case "csv":
-		return CSV, nil
-	case "jsonl", "ndjson", "jsonlines":
+	case "ndjson", "jsonlines":
 		return JSONLines, nil
-	case "parquet":
-		return Parquet, nil
-	case "xlsx":
-		return XLSX, nil
-	case "zip":
-		return Zip, nil
+	case CSV, JSONLines, Parquet, XLSX, Zip:
+		return format, nil
 	}
 	return "", errs.New(errs.Invalid, "bad-parameter", "unknown format %q", s).
 		WithHint("use csv, jsonl, parquet, xlsx or zip, or omit it")

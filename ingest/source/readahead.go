@@ -106,9 +106,6 @@ func (a *ReadAhead) Read(p []byte) (int, error) {
 		}
 
 		a.unread, a.buf, a.err = b.data, b.data, b.err
-		if cap(b.data) == 0 {
-			a.buf = nil
-		}
 	}
 
 	n := copy(p, a.unread)

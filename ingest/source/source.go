@@ -3,6 +3,7 @@ package source
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -34,8 +35,7 @@ const (
 // Reader decodes a body. After io.EOF, Digest and Bytes cover the whole decoded stream.
 type Reader struct {
 	in       *countingReader
-	r        io.Reader
-	buffered *bufio.Reader // same as r, once all decoders are in place
+	buffered *bufio.Reader // the output of the last decoder
 	closers  []func()
 	limits   Limits
 	sum      hash.Hash
@@ -47,12 +47,8 @@ type Reader struct {
 
 // Open starts decoding. encoding is the Content-Encoding; compression is also detected from magic numbers.
 func Open(body io.Reader, encoding string, limits Limits) (*Reader, error) {
-	if limits.MaxBytes <= 0 {
-		limits.MaxBytes = DefaultMaxBytes
-	}
-	if limits.MaxRatio <= 0 {
-		limits.MaxRatio = DefaultMaxRatio
-	}
+	limits.MaxBytes = cmp.Or(max(limits.MaxBytes, 0), DefaultMaxBytes)
+	limits.MaxRatio = cmp.Or(max(limits.MaxRatio, 0), DefaultMaxRatio)
 
 	s := &Reader{in: &countingReader{r: body}, limits: limits, sum: sha256.New()}
 	s.upload = s.in
@@ -99,10 +95,9 @@ func (s *Reader) CheckSize(decoded int64) error {
 
 // stackDecoders adds a decoder for the declared encoding and for a compressed file inside it.
 func (s *Reader) stackDecoders(declared string) error {
-	s.r = s.in
+	var r io.Reader = s.in
 	for layer := 0; ; layer++ {
-		buffered := bufio.NewReaderSize(s.r, 64<<10)
-		s.r = buffered
+		buffered := bufio.NewReaderSize(r, 64<<10)
 		head, err := buffered.Peek(magicBytes)
 		if err != nil && err != io.EOF {
 			return s.classifyError(err)
@@ -123,8 +118,8 @@ func (s *Reader) stackDecoders(declared string) error {
 			return errs.New(errs.MediaType, "bad-encoding", "the upload has more than %d layers of compression",
 				maxLayers).WithHint("send gzip, zstd or plain bytes")
 		}
-		if err := s.pushDecoder(magic, buffered); err != nil {
-			return err
+		if r, err = s.newDecoder(magic, buffered); err != nil {
+			return s.classifyError(err)
 		}
 	}
 }
@@ -139,25 +134,17 @@ func detectCompression(head []byte) string {
 	return ""
 }
 
-func (s *Reader) pushDecoder(encoding string, r io.Reader) error {
+func (s *Reader) newDecoder(encoding string, r io.Reader) (io.Reader, error) {
 	if encoding == "gzip" {
-		z, err := gzip.NewReader(r)
-		if err != nil {
-			return s.classifyError(err)
-		}
-		s.r = z
-		return nil
+		return gzip.NewReader(r)
 	}
 
 	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
 		zstd.WithDecoderMaxWindow(maxWindow))
-	if err != nil {
-		return s.classifyError(err)
+	if err == nil {
+		s.closers = append(s.closers, z.Close)
 	}
-
-	s.r = z
-	s.closers = append(s.closers, z.Close)
-	return nil
+	return z, err
 }
 
 // Format detects the format of the decoded bytes. Call it before the first Read.
@@ -175,7 +162,7 @@ func (s *Reader) Read(p []byte) (int, error) {
 		return 0, s.err
 	}
 
-	n, err := s.r.Read(p)
+	n, err := s.buffered.Read(p)
 	s.sum.Write(p[:n])
 	s.bytes += int64(n)
 	if s.err = s.CheckSize(s.bytes); s.err == nil && err != nil {

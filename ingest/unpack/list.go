@@ -1,6 +1,7 @@
 package unpack
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -42,11 +43,7 @@ func (b *Body) list(ctx context.Context, cfg *Config) error {
 }
 
 func (b *Body) listMembers(ctx context.Context, a *archive, cfg *Config) error {
-	pattern := cfg.Member
-	if pattern == "" {
-		pattern = "*"
-	}
-	members, skipped, err := chooseMembers(a.files, pattern)
+	members, skipped, err := chooseMembers(a.files, cmp.Or(cfg.Member, "*"))
 	if err != nil {
 		return err
 	}

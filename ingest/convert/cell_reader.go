@@ -85,7 +85,7 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 		return x, OtherNotation
 	}
 	validDate := why == HasTime || why == SkippedTime
-	if r.form.KeepText && !validDate || r.form.NullWords && isNullWord(cell) {
+	if r.form.KeepText && !validDate || r.form.NullWords && IsNullWord(cell) {
 		return x, storeNull
 	}
 	return x, refine(why, cell)

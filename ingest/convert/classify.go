@@ -53,7 +53,8 @@ func markerIndex(cell []byte) int {
 	return -1
 }
 
-func isNullWord(cell []byte) bool {
+// IsNullWord reports whether a cell is NULL as R, pandas and databases write it.
+func IsNullWord(cell []byte) bool {
 	switch string(cell) {
 	case "NA", "NULL", "null", `\N`, "NaN", "nan":
 		return true
@@ -272,7 +273,7 @@ func (k *classifier) word(cell []byte) cellInfo {
 		c = classBoolean
 	case isDoubleWord(cell):
 		return cellInfo{classes: 1<<classNumber | 1<<traitNonFinite}
-	case isNullWord(cell):
+	case IsNullWord(cell):
 		c = classNullWord
 	case marker >= firstMissingMarker && marker < firstQualitativeMarker:
 		c = classMissing

@@ -1,6 +1,8 @@
 package convert
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/segment/encoding"
@@ -29,11 +31,7 @@ const (
 
 // findGroups greedily groups adjacent dictionary-encoded fields of a converted chunk, from left to right.
 func (c *Converter) findGroups(b *batch.Batch) {
-	column := make([]int, c.plan.Width) // of each field, -1 for none and for several
-	for f := range column {
-		column[f] = -1
-	}
-
+	column := slices.Repeat([]int{-1}, c.plan.Width) // of each field, -1 for none and for several
 	for j, f := range c.plan.Fields {
 		switch {
 		case f < 0:
@@ -153,11 +151,8 @@ func (c *Converter) prepareGroup(p *columnGroup) bool {
 
 // numberRows looks up the combination of every row. It returns false if a dictionary is full.
 func (c *Converter) numberRows(p *columnGroup, ch *csvscan.Chunk, rows []rowRef, bad *bool) bool {
-	if cap(p.numbers) < len(rows) {
-		p.numbers = make([]int32, len(rows))
-	}
-
-	p.numbers, p.rows = p.numbers[:len(rows)], p.rows+len(rows)
+	p.numbers = slices.Grow(p.numbers[:0], len(rows))[:len(rows)]
+	p.rows += len(rows)
 	cells := c.check.columns(ch, rows, p.first, p.last)
 	for i := 0; ; i++ {
 		known, hash := p.cache.probe(ch.Data, cells[i:], p.numbers[i:])

@@ -48,7 +48,7 @@ func (c *Converter) companion(ch *csvscan.Chunk, rows []rowRef, k Companion, bas
 // appendOddText appends a cell that was stored as NULL, unless it means NULL.
 func (r *cellReader) appendOddText(dst, cell []byte, escaped bool) []byte {
 	switch word := trim(cell); {
-	case len(word) == 0, r.rules.isNull(word), r.rules.isNull(cell), r.form.NullWords && isNullWord(word):
+	case len(word) == 0, r.rules.isNull(word), r.rules.isNull(cell), r.form.NullWords && IsNullWord(word):
 		return dst
 	case escaped:
 		return csvscan.Unescape(dst, cell, r.rules.Escape)

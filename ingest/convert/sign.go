@@ -10,7 +10,7 @@ import (
 
 // SignOf reads a cell of a comparator column that the file fills itself.
 func SignOf(cell []byte) (sign string, ok bool) {
-	if cell = trim(cell); len(cell) == 0 || isNullWord(cell) {
+	if cell = trim(cell); len(cell) == 0 || IsNullWord(cell) {
 		return "", true
 	}
 	for _, c := range [...][2]string{{"=", "="}, {"eq", "="}, {"lt", "<"}, {"le", "<="}, {"gt", ">"}, {"ge", ">="}} {

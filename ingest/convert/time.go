@@ -14,7 +14,7 @@ func (c *Converter) times(ch *csvscan.Chunk, cells []csvscan.Field, j int) (_ *b
 	}
 	for i, f := range cells {
 		text, null := c.readers[j].text(ch.Bytes(f), f)
-		if text = trim(text); !null && len(text) > 0 && !isNullWord(text) && !c.plan.Rules.isNull(text) {
+		if text = trim(text); !null && len(text) > 0 && !IsNullWord(text) && !c.plan.Rules.isNull(text) {
 			if _, ok := timefmt.ParseTime(string(text)); !ok {
 				c.fault(i, j, NotTime)
 				bad = true

@@ -129,13 +129,8 @@ func newProfile(records []record, width int) profile {
 }
 
 // typed returns the number of columns that hold numbers or dates.
-func (p profile) typed() (n int) {
-	for j := range p {
-		if p[j].kind.isValue() {
-			n++
-		}
-	}
-	return n
+func (p profile) typed() int {
+	return count(p, func(c columnProfile) bool { return c.kind.isValue() })
 }
 
 // compare counts the cells in number and date columns that are of their column's kind, and those that are of another.

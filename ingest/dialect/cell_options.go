@@ -101,7 +101,7 @@ func (f *File) FieldFormats() (map[int]*timefmt.Pattern, error) {
 
 	byField := map[int]*timefmt.Pattern{}
 	for _, format := range formats {
-		field := slices.IndexFunc(f.Names, func(name string) bool { return strings.EqualFold(name, format.column) })
+		field := f.fieldNamed(format.column)
 		if field < 0 {
 			err = errs.New(errs.Meaning, "unknown-column", "date_formats names column %q, which the file does not have",
 				format.column).

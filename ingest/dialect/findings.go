@@ -1,7 +1,6 @@
 package dialect
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -66,35 +65,30 @@ func (n *Normalizer) Findings() (r Report) {
 	if seen.joined.Count == 0 && seen.unlabeledTotal == 0 {
 		r.Repairs = slices.Clone(r.Warnings)
 	}
-	r.Warnings = n.appendNote(r.Warnings, seen.summaries, "loaded %s resembling a total or a note, which may distort "+
+	n.warnOf(&r, seen.summaries, finding.Subtotal, "loaded %s resembling a total or a note, which may distort "+
 		"sums; remove such lines, or declare trailer= if they end the file")
-	if seen.summaries.Count > 0 {
-		r.doubt(finding.Subtotal)
-	}
-	r.Warnings = n.appendNote(r.Warnings, seen.unfinished,
+	n.warnOf(&r, seen.unfinished, finding.HalfMonth,
 		"loaded %s with neither its last cells nor a line ending; check that the file is not truncated")
-	if seen.unfinished.Count > 0 {
-		r.doubt(finding.HalfMonth)
-	}
-	r.Warnings = append(r.Warnings, n.rejectHints()...)
+
+	// These name the options that might load the malformed records.
+	n.warnOf(&r, seen.badQuotes, "",
+		`unbalanced quotes in %s; declare quote=none if quotes are data, or escape=\ if a backslash escapes them`)
+	n.warnOf(&r, seen.otherDelimiter, "",
+		"another delimiter in %s; send that part as a file of its own, or declare delimiter=")
+	n.warnOf(&r, seen.ragged, "",
+		"too few or too many delimiters in %s; declare ragged=1 if only empty cells at the end are affected")
+	n.warnOf(&r, seen.wide, "", "more cells than columns in %s; quote cells that contain the delimiter, "+
+		"or declare row_names=1 if the first cell has no name")
 	return r
 }
 
-// rejectHints names the options that might load the malformed records.
-func (n *Normalizer) rejectHints() (hints []string) {
-	hints = n.appendNote(hints, n.seen.badQuotes,
-		`unbalanced quotes in %s; declare quote=none if quotes are data, or escape=\ if a backslash escapes them`)
-	hints = n.appendNote(hints, n.seen.otherDelimiter,
-		"another delimiter in %s; send that part as a file of its own, or declare delimiter=")
-	hints = n.appendNote(hints, n.seen.ragged,
-		"too few or too many delimiters in %s; declare ragged=1 if only empty cells at the end are affected")
-	return n.appendNote(hints, n.seen.wide, "more cells than columns in %s; quote cells that contain the delimiter, "+
-		"or declare row_names=1 if the first cell has no name")
-}
-
-func (n *Normalizer) appendNote(notes []string, o csvscan.Occurrences, format string) []string {
+// warnOf warns of some records, if there are any. Unless kind is empty, the warning is also a finding.
+func (n *Normalizer) warnOf(r *Report, o csvscan.Occurrences, kind finding.Kind, format string) {
 	if o.Count == 0 {
-		return notes
+		return
 	}
-	return append(notes, fmt.Sprintf("line %d: "+format, o.Line+n.baseLine, plural.Count(o.Count, "record")))
+	r.warn("line %d: "+format, o.Line+n.baseLine, plural.Count(o.Count, "record"))
+	if kind != "" {
+		r.doubt(kind)
+	}
 }

@@ -168,13 +168,10 @@ func (g *detector) namesColumns(x record) bool {
 	if g.table == nil {
 		return false
 	}
-	hits := 0
-	for _, name := range g.mapped(x.cells) {
+	hits := count(g.mapped(x.cells), func(name string) bool {
 		low, _, _ := g.table.RangeColumns(name)
-		if g.table.Column(cleanName(name)) >= 0 || g.table.Column(low) >= 0 {
-			hits++
-		}
-	}
+		return g.table.Column(cleanName(name)) >= 0 || g.table.Column(low) >= 0
+	})
 	return hits > 0 && 2*hits >= len(x.cells)
 }
 

@@ -223,13 +223,8 @@ func (g *detector) joinNames(rows []record) (names []string) {
 }
 
 // knownNames counts the names that the destination or the mapping has.
-func (g *detector) knownNames(names []string) (n int) {
-	for _, name := range names {
-		if name != "" && g.cfg.knows(name) {
-			n++
-		}
-	}
-	return n
+func (g *detector) knownNames(names []string) int {
+	return count(names, func(name string) bool { return name != "" && g.cfg.knows(name) })
 }
 
 // joinHeader skips all rows of a header but the last, which gets the joined names.

@@ -99,8 +99,7 @@ func (r record) underlines(header record) bool {
 
 // isSummary recognizes a row of totals or statistics before the table is known, by its label and its empty cells.
 func (r record) isSummary() bool {
-	return r.filled < len(r.cells) &&
-		(r.cells[0] == "N" || totalLabel.MatchString(r.cells[0]) || statisticLabel.MatchString(r.cells[0]))
+	return r.filled < len(r.cells) && (r.cells[0] == "N" || IsTotal(r.cells))
 }
 
 // isComment recognizes "# note", a command echoed by SQL*Plus and the first line of a TOA5 logger file, but not the
@@ -132,13 +131,10 @@ func (r record) spaced() bool {
 }
 
 // familiarNames counts the cells that are common column names.
-func (r record) familiarNames() (n int) {
-	for _, cell := range r.cells {
-		if valueName.MatchString(cell) || textName.MatchString(cell) || subjectName.MatchString(cell) {
-			n++
-		}
-	}
-	return n
+func (r record) familiarNames() int {
+	return count(r.cells, func(cell string) bool {
+		return valueName.MatchString(cell) || textName.MatchString(cell) || subjectName.MatchString(cell)
+	})
 }
 
 // sameNames reports whether two records differ at most in case, quoting and spaces.
@@ -146,9 +142,9 @@ func (r record) sameNames(other record) bool {
 	return slices.EqualFunc(r.cells, other.cells, func(a, b string) bool { return foldName(a) == foldName(b) })
 }
 
-func count(records []record, test func(record) bool) (n int) {
-	for _, r := range records {
-		if test(r) {
+func count[T any](items []T, test func(T) bool) (n int) {
+	for _, item := range items {
+		if test(item) {
 			n++
 		}
 	}

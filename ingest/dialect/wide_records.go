@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 )
 
@@ -73,11 +74,8 @@ func (w *Wide) isWellFormed(ch *csvscan.Chunk, line *csvscan.Record) bool {
 
 // isNoResult recognizes an empty cell, also as R, pandas and databases write it.
 func (w *Wide) isNoResult(cell []byte) bool {
-	switch cell = bytes.TrimSpace(cell); string(cell) {
-	case "", "NA", "NaN", "nan", "NULL", "null", `\N`:
-		return true
-	}
-	return slices.Contains(w.Sent.Dialect.Null, string(cell))
+	cell = bytes.TrimSpace(cell)
+	return len(cell) == 0 || convert.IsNullWord(cell) || slices.Contains(w.Sent.Dialect.Null, string(cell))
 }
 
 // isNull applies the file's own rule for quotes, which must not hold for the constants.

@@ -125,15 +125,19 @@ func parseNumber(cell string) float64 {
 	return x
 }
 
-// share returns the fraction of the filled cells that match a pattern, or 0 if none is filled.
-func (c *column) share(pattern *regexp.Regexp) float64 {
-	matches := 0
+// count returns the number of filled cells that pass a test.
+func (c *column) count(test func(cell string) bool) (cells int) {
 	for cell, n := range c.counts {
-		if pattern.MatchString(cell) {
-			matches += n
+		if test(cell) {
+			cells += n
 		}
 	}
-	return float64(matches) / float64(max(c.filled, 1))
+	return cells
+}
+
+// share returns the fraction of the filled cells that match a pattern, or 0 if none is filled.
+func (c *column) share(pattern *regexp.Regexp) float64 {
+	return float64(c.count(pattern.MatchString)) / float64(max(c.filled, 1))
 }
 
 func (c *column) shareFilled() float64 { return float64(c.filled) / float64(max(len(c.Cells), 1)) }

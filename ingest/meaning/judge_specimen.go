@@ -35,12 +35,7 @@ func TestIn(test, specimen string, namesBlood bool) string {
 
 // holdsSpecimens reports whether most cells are known specimens.
 func (c *column) holdsSpecimens() bool {
-	known := 0
-	for cell, n := range c.counts {
-		if isBlood(cell) || specimenCell.MatchString(word.Fold(cell)) {
-			known += n
-		}
-	}
+	known := c.count(func(cell string) bool { return isBlood(cell) || specimenCell.MatchString(word.Fold(cell)) })
 	return 2*known > c.filled
 }
 
@@ -159,12 +154,7 @@ func (a *Assignment) judgeSpecimen() {
 // keeps the urine of a later one apart. A LOINC code has the specimen already.
 func (a *Assignment) mayGetOtherSpecimens(c *column) bool {
 	test := a.holders[Test]
-	for cell := range c.counts {
-		if !isBlood(cell) {
-			return false
-		}
-	}
-	return test == nil || !test.mostly(loincCell)
+	return c.count(isBlood) == c.filled && (test == nil || !test.mostly(loincCell))
 }
 
 // NamesBlood reports whether kinds of blood divide a test too, as plasma and whole blood divide haemoglobin.

@@ -206,11 +206,8 @@ const (
 const NoColumn = "\x00"
 
 // Assign finds the roles of columns. declared has the headings of the roles that are known.
-func Assign(columns []Column, declared map[Role]string) *Assignment {
-	return assign(examine(columns), declared)
-}
-
-func assign(columns []*column, declared map[Role]string) *Assignment {
+func Assign(all []Column, declared map[Role]string) *Assignment {
+	columns := examine(all)
 	a := &Assignment{columns: columns, chosenTests: declared[Tests]}
 	for role, text := range declared {
 		a.declared[role] = text == NoColumn || role == Tests

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -95,11 +96,7 @@ func (m *misfits) addNumber(cell string, form convert.Form) {
 
 // widerType returns a type for both the column's values and the misfits, which may be t itself.
 func (m *misfits) widerType(t schema.Type) schema.Type {
-	const (
-		fastDigits  = 18 // of a decimal that is stored in 64 bits
-		maxDigits   = 38
-		ampleDigits = 12 // no measurement has more on either side of its point
-	)
+	const ampleDigits = 12 // no measurement has more on either side of its point
 	switch {
 	case m.times > 0:
 		return schema.TypeTimestamp
@@ -107,21 +104,21 @@ func (m *misfits) widerType(t schema.Type) schema.Type {
 		return schema.TypeVarchar
 	case t.Kind == schema.Double || m.numbers == 0 && m.scale <= int(t.Scale):
 		return t
-	case t.IsInteger() && m.scale == 0 && m.whole <= fastDigits:
+	case t.IsInteger() && m.scale == 0 && m.whole <= schema.MaxInt64Digits:
 		return schema.TypeInt64
 	case m.scale <= int(t.Scale) && m.whole <= int(t.Precision-t.Scale):
 		return t
 	}
 
 	whole, scale := max(m.whole, ampleDigits), max(m.scale, int(t.Scale))
-	if t.Precision > fastDigits {
+	if t.Precision > schema.MaxInt64Digits {
 		whole = max(whole, int(t.Precision-t.Scale))
 	}
 	isNoise := m.scale > max(ampleDigits, int(t.Scale)) // as decimals, products of such values would overflow
-	if isNoise || whole+scale > maxDigits {
+	if isNoise || whole+scale > decimal.MaxDigits {
 		return schema.TypeDouble
 	}
-	return schema.Type{Kind: schema.Decimal, Precision: uint8(max(fastDigits, whole+scale)), Scale: uint8(scale)}
+	return schema.DecimalType(max(schema.MaxInt64Digits, whole+scale), scale)
 }
 
 // addAlterations adds the changes that a column needs for its misfits.

@@ -195,7 +195,7 @@ func (b *Blueprint) Definition() *tables.Definition {
 			continue
 		}
 		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})
-		for _, role := range []schema.Role{schema.ComparatorRole, schema.TextRole} {
+		for _, role := range schema.Roles() {
 			suits := c.Type.IsNumeric() || role == schema.TextRole && c.Type.TakesCompanions()
 			isGiven := func(other Column) bool { return strings.EqualFold(other.Name, role.Name(c.Name)) }
 			if c.OddCells && suits && !slices.ContainsFunc(b.Columns, isGiven) {

@@ -128,8 +128,7 @@ func commonest(counts map[string]int, most int) []string {
 }
 
 func (b *Blueprint) resultsOf(file *infer.Sniffed) (all []result) {
-	plan := *b
-	plan.Columns = slices.Clone(b.Columns)
+	plan := b.Clone()
 	if plan.DropUnfilled(); !plan.HasMeasure() {
 		return nil
 	}

@@ -51,26 +51,23 @@ func (f *file) build(name string) Case {
 	var b strings.Builder
 	line, ends := int64(1), 0
 	end := func() string { ends++; return f.lineEnd(ends) }
-	write := func(text string) {
-		b.WriteString(text)
+	write := func(text, lineEnd string) {
+		b.WriteString(text + lineEnd)
 		line += 1 + int64(strings.Count(text, "\n"))
 	}
 	for _, t := range f.preamble {
-		write(t)
-		b.WriteString(end())
+		write(t, end())
 	}
 
 	if f.header {
 		c.Header = 1
-		write(f.record(f.headers()))
-		b.WriteString(end())
+		write(f.record(f.headers()), end())
 	}
 
 	for i := range f.cols[0].cells {
 		for range f.blanks[i] {
 			c.Blank++
-			line++
-			b.WriteString(end())
+			write("", end())
 		}
 
 		fields, wants := f.row(i)
@@ -85,20 +82,19 @@ func (f *file) build(name string) Case {
 			c.Rows = append(c.Rows, strings.Join(wants, "|"))
 		}
 
-		write(text)
 		if i < len(f.cols[0].cells)-1 || len(f.trailer) > 0 || !f.noFinalEnd {
-			b.WriteString(end())
+			write(text, end())
+		} else {
+			write(text, "")
 		}
 	}
 
 	for _, t := range f.trailer {
-		write(t)
-		b.WriteString(end())
+		write(t, end())
 	}
 
 	c.Table = f.table()
 	if f.declared {
-		c.Declared = c.Table
 		f.reorder(&c)
 	}
 	c.Data = f.encode(b.String())
@@ -210,17 +206,16 @@ func Mutate(data []byte, r *rand.Rand) []byte {
 		case 0:
 			out[at] ^= 1 << r.IntN(8)
 		case 1:
-			out = append(out[:at], out[at+n:]...)
+			out = slices.Delete(out, at, at+n)
 		case 2:
-			out = append(out[:at+n], append(bytes.Clone(out[at:at+n]), out[at+n:]...)...)
+			out = slices.Insert(out, at+n, out[at:at+n]...)
 		case 3:
 			out = out[:at]
 		case 4, 5:
 			const structure = "\"\"',;\t|\n\r\\\x00\xff\xfe"
-			out = append(out[:at], append([]byte{structure[r.IntN(len(structure))]}, out[at:]...)...)
+			out = slices.Insert(out, at, structure[r.IntN(len(structure))])
 		case 6:
-			piece := bytes.Repeat([]byte{out[at]}, 1+r.IntN(5000))
-			out = append(out[:at], append(piece, out[at:]...)...)
+			out = slices.Insert(out, at, bytes.Repeat([]byte{out[at]}, 1+r.IntN(5000))...)
 		case 7:
 			b := r.IntN(len(out))
 			out[at], out[b] = out[b], out[at]

@@ -71,12 +71,7 @@ func objects(kinds []string, seed uint64) Case {
 		f.row(i)
 	}
 
-	var table []string
-	for _, c := range f.cols {
-		table = append(table, c.name+" "+c.typ)
-	}
-
-	f.c.Table, f.c.Data = strings.Join(table, ", "), f.encode()
+	f.c.Table, f.c.Data = (&file{cols: f.cols, header: true}).table(), f.encode()
 	if f.has["utf-16le"] || f.has["blank lines"] { // format detection may fail
 		f.c.Options = map[string]string{"format": "jsonl"}
 	}

@@ -61,7 +61,7 @@ func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *sche
 	replaces := func(slot catalog.Slot) bool {
 		return req.replaces() && (!req.named() || slot.Source == req.Source && calendar.Same(slot.Period, req.Period))
 	}
-	if r.List, err = change.Compare(ctx, ld.writer.Rows().Read, snap, ld.sender.Rights, replaces); err != nil {
+	if r.List, err = change.Compare(ctx, snap, ld.sender.Rights, replaces); err != nil {
 		if !loss.Confirmed(err) {
 			return err
 		}
@@ -69,7 +69,7 @@ func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *sche
 		return nil
 	}
 	if ld.keepsList(t) {
-		r.List.Unmatched = change.Unmatched(ctx, ld.writer.Rows().Read, snap, ld.sender.Rights)
+		r.List.Unmatched = change.Unmatched(ctx, snap, ld.sender.Rights)
 	}
 	return nil
 }
@@ -136,7 +136,7 @@ func (c *conversion) lacksHeader(ctx context.Context) bool {
 	if strings.EqualFold(heading, t.Columns[at].Name) { // the usual case, which is not worth a search
 		return c.list.Resembles(heading)
 	}
-	return c.list.IsEntry(ctx, c.ld.writer.Rows().Read, c.ld.snapshot(), c.ld.sender.Rights, heading)
+	return c.list.IsEntry(ctx, c.ld.snapshot(), c.ld.sender.Rights, heading)
 }
 
 // flawOfList says how a file may have lost entries, or returns "". removes says that some are no longer in it.

@@ -32,16 +32,16 @@ func (rw *Rewriter) checkInsertedEntries(
 			schema.OptOutIdentifier)
 	}
 
-	read, snap := rw.writer.Rows().Read, rw.writer.Snapshot()
+	snap := rw.writer.Snapshot()
 	rights := rw.writer.Caller(ctx).Rights
 	replacesNothing := func(catalog.Slot) bool { return false }
-	counts, err := change.Compare(ctx, read, snap, rights, replacesNothing)
+	counts, err := change.Compare(ctx, snap, rights, replacesNothing)
 	if loss.Confirmed(err) { // a list whose earlier entries are lost must still take new ones
 		return nil
 	} else if err != nil {
 		return err
 	}
-	counts.Unmatched = change.Unmatched(ctx, read, snap, rights)
+	counts.Unmatched = change.Unmatched(ctx, snap, rights)
 	r.List = counts
 
 	if n := r.List.Unmatched; n != nil && *n > 0 {

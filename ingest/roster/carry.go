@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/catalog"
@@ -130,12 +129,7 @@ func (c *Carry) countRows(ctx context.Context) error {
 	if len(c.origins) == 0 {
 		return nil
 	}
-	named := map[string]bool{}
-	for from := range c.origins {
-		named[from.Source] = true
-	}
-	anySource := named[""] || c.Finder.Table.Subject.SourceColumn != 0
-	concerned := func(source string) bool { return anySource || named[strings.TrimSpace(source)] }
+	concerned := sourcesOf(c.Finder.Table, slices.Collect(maps.Keys(c.origins)))
 	return c.Finder.EachPatient(ctx, concerned, func(p renumber.Patient) {
 		if o := c.origins[c.Finder.Person(p)]; o != nil {
 			o.had++

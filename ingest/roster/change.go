@@ -83,14 +83,14 @@ func (c *Change) Add(b *batch.Batch) {
 	b = b.Compact()
 	identifier, source := c.list.ColumnByID(c.Identifier), c.list.ColumnByID(c.Source)
 	for row := range b.Len {
-		e := entry{identifier: string(renumber.Cell(b.Cols[identifier], row))}
+		e := entry{Identifier: string(renumber.Cell(b.Cols[identifier], row))}
 		if source >= 0 {
-			e.source = string(renumber.Cell(b.Cols[source], row))
+			e.Source = string(renumber.Cell(b.Cols[source], row))
 		} else if c.Source != 0 {
-			e.source = c.sender
+			e.Source = c.sender
 		}
 
-		if e.identifier == "" {
+		if e.Identifier == "" {
 			c.Nameless++
 			continue
 		}
@@ -111,11 +111,11 @@ func (c *Change) Follow(rows storage.Stream) storage.Stream {
 
 // Compare counts against the entries that the sender may know. replaces says which slots the delivery supersedes.
 func (c *Change) Compare(
-	ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights, replaces func(catalog.Slot) bool,
+	ctx context.Context, snap *catalog.Snapshot, rights *access.Rights, replaces func(catalog.Slot) bool,
 ) (*Counts, error) {
 	stays, carried := map[entry]bool{}, map[entry]bool{}
 	whole := rights.ForUpkeep().Table(c.list).Whole()
-	err := read.each(ctx, snap, c.list, c.ListUse, func(e entry, slot catalog.Slot) {
+	err := c.lists.Read.each(ctx, snap, c.list, c.ListUse, func(e entry, slot catalog.Slot) {
 		if c.list.OptOutList && slot.Period == protection.SimilarPeriod { // nobody has given it, and no file lifts it
 			return
 		}
@@ -134,8 +134,8 @@ func (c *Change) Compare(
 		} else if !kept {
 			counts.Removed++
 			c.DropsCarried = c.DropsCarried || carried[e]
-			c.InHeader = c.InHeader || slices.Contains(c.Headings, e.identifier) && c.list.Column(e.identifier) < 0
-			c.Swapped = c.Swapped || c.entries[entry{e.identifier, e.source}]
+			c.InHeader = c.InHeader || slices.Contains(c.Headings, e.Identifier) && c.list.Column(e.Identifier) < 0
+			c.Swapped = c.Swapped || c.entries[entry{Source: e.Identifier, Identifier: e.Source}]
 		}
 	}
 	return counts, err
@@ -143,8 +143,8 @@ func (c *Change) Compare(
 
 // Unmatched returns Counts.Unmatched. The entries take effect only afterwards, so the count gives up once it has waited
 // maxColdWait for the object store, which may hang.
-func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights) *int64 {
-	return c.countUnmatched(ctx, Lists{Read: read, Snap: snap}.Hurried().Read, snap, rights)
+func (c *Change) Unmatched(ctx context.Context, snap *catalog.Snapshot, rights *access.Rights) *int64 {
+	return c.countUnmatched(ctx, Lists{Read: c.lists.Read, Snap: snap}.Hurried().Read, snap, rights)
 }
 
 // countUnmatched counts the entries that name nobody, or returns nil if it cannot.
@@ -190,29 +190,22 @@ func (c *Change) countUnmatched(
 // strikeOffMerged removes the entries whose rows have moved to another number, to which the opt-out is carried over.
 // A search gives only the other numbers, but the search from those leads back to the entry.
 func (c *Change) strikeOffMerged(ctx context.Context, missing map[entry]bool) error {
-	var numbers []renumber.Patient
-	for e := range missing {
-		numbers = append(numbers, renumber.Patient{Source: e.source, Identifier: e.identifier})
-	}
-	merges, err := c.lists.FindMerges(ctx, numbers, (*schema.Table).IsProtectedOriginal)
+	merges, err := c.lists.FindMerges(ctx, slices.Collect(maps.Keys(missing)), (*schema.Table).IsProtectedOriginal)
 	if err != nil {
 		return err
 	}
-	merged := map[entry]bool{}
-	for p := range merges.found {
-		merged[entry{p.Source, p.Identifier}] = true
-	}
+	merged := merges.found
 	for p := range merges.links { // an erasure under that number has spared others
-		merged[entry{p.Source, p.Identifier}] = true
+		merged[p] = true
 	}
 
 	// An empty source stands for every hospital, in an entry and in a table whose sources share their numbers.
 	inAnySource := map[string]bool{}
 	for e := range merged {
-		inAnySource[e.identifier] = true
+		inAnySource[e.Identifier] = true
 	}
 	maps.DeleteFunc(missing, func(e entry, _ bool) bool {
-		return merged[e] || merged[entry{"", e.identifier}] || e.source == "" && inAnySource[e.identifier]
+		return merged[e] || merged[entry{Identifier: e.Identifier}] || e.Source == "" && inAnySource[e.Identifier]
 	})
 	return nil
 }

@@ -26,7 +26,7 @@ func (l Lists) decisions() decisions {
 }
 
 func (d decisions) hash(e entry) string {
-	return subject.Pseudonym(d.secret, subject.Key(e.source, e.identifier))
+	return subject.Pseudonym(d.secret, subject.Key(e.Source, e.Identifier))
 }
 
 func (d decisions) name(cause, similar entry) string {

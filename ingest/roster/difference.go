@@ -36,7 +36,7 @@ func (l Listed) Since(old Listed) Difference {
 
 // addMissing adds the entries of one version that another lacks.
 func (d *Difference) addMissing(from, other Listed) {
-	keyOf := func(e entry) uint64 { return xxh3.HashStringSeed(e.source, xxh3.HashString(e.identifier)) }
+	keyOf := func(e entry) uint64 { return xxh3.HashStringSeed(e.Source, xxh3.HashString(e.Identifier)) }
 	known := make(map[uint64]struct{}, len(other.entries[0]))
 	for _, entries := range other.entries {
 		for _, e := range entries {
@@ -46,8 +46,8 @@ func (d *Difference) addMissing(from, other Listed) {
 	for _, entries := range from.entries {
 		for _, e := range entries {
 			if _, ok := known[keyOf(e)]; !ok {
-				source := plainSource(e.source)
-				d.bySource[source] = append(d.bySource[source], subject.Probe(subject.Canonical([]byte(e.identifier))))
+				source := plainSource(e.Source)
+				d.bySource[source] = append(d.bySource[source], subject.Probe(subject.Canonical([]byte(e.Identifier))))
 			}
 		}
 	}

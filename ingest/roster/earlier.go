@@ -60,7 +60,7 @@ func (n *earlierNumbers) in(
 		for _, source := range numbers.sources {
 			for p, until := range source.until {
 				if readAt < until && p.Identifier != "" {
-					found = append(found, entry{p.Source, p.Identifier})
+					found = append(found, p)
 				}
 			}
 		}
@@ -83,7 +83,7 @@ func (n *earlierNumbers) of(ctx context.Context, l Lists, entries []entry, t *sc
 
 	bySource := map[string]uint64{}
 	for i, e := range entries {
-		bySource[e.source] += hashOf(entries[i : i+1])
+		bySource[e.Source] += hashOf(entries[i : i+1])
 	}
 	entriesOf := func(source string) uint64 {
 		if source == "" || !t.Subject.PerSource || t.Subject.SourceColumn != 0 {
@@ -117,7 +117,7 @@ func (n *earlierNumbers) of(ctx context.Context, l Lists, entries []entry, t *sc
 // hashOf does not depend on the order of the entries.
 func hashOf(entries []entry) (sum uint64) {
 	for _, e := range entries {
-		sum += xxh3.HashStringSeed(e.identifier, xxh3.HashString(e.source))
+		sum += xxh3.HashStringSeed(e.Identifier, xxh3.HashString(e.Source))
 	}
 	return sum
 }

@@ -41,7 +41,7 @@ func (l Lists) finderOf(t *schema.Table, entries []entry) *renumber.Finder {
 	f := l.Finder(t)
 	f.Wanted, f.Identifiers = listedIn(t, entries), make([]string, len(entries))
 	for i, e := range entries {
-		f.Identifiers[i] = e.identifier
+		f.Identifiers[i] = e.Identifier
 	}
 	return f
 }
@@ -51,7 +51,7 @@ func (l Lists) useOf(list *schema.Table) (protection.ListUse, bool) {
 }
 
 // entry is a person on a list. Its source is empty if it means those of all sources.
-type entry struct{ source, identifier string }
+type entry = renumber.Patient
 
 // each yields the entries of a list, with the slot in which each was delivered.
 func (read Reader) each(
@@ -74,11 +74,11 @@ func (read Reader) eachIn(
 
 	return read(ctx, list, columns, segments, func(b *batch.Batch) {
 		for row := range b.Len {
-			e := entry{identifier: string(renumber.Cell(b.Cols[0], row))}
+			e := entry{Identifier: string(renumber.Cell(b.Cols[0], row))}
 			if source >= 0 {
-				e.source = string(renumber.Cell(b.Cols[source], row))
+				e.Source = string(renumber.Cell(b.Cols[source], row))
 			}
-			if e.identifier != "" {
+			if e.Identifier != "" {
 				yield(e, catalog.Slot{Source: b.Cols[1].Value(row).S, Period: b.Cols[2].Value(row).S})
 			}
 		}

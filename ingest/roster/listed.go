@@ -20,8 +20,8 @@ func (l Lists) EachListed(ctx context.Context, source string, yield func(identif
 			continue
 		}
 		err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
-			if source == "" || e.source == "" || e.source == source || twins.Are(source, e.source) {
-				yield(e.identifier, use.Hides && !list.OptOutList)
+			if source == "" || e.Source == "" || e.Source == source || twins.Are(source, e.Source) {
+				yield(e.Identifier, use.Hides && !list.OptOutList)
 			}
 		})
 		if err != nil {
@@ -34,14 +34,14 @@ func (l Lists) EachListed(ctx context.Context, source string, yield func(identif
 // otherSpellings returns the entries under which loads store the patients that some entries name by FHIR references.
 func otherSpellings(servers fhir.Servers, entries []entry) (others []entry) {
 	for _, e := range entries {
-		for _, s := range servers.Spellings(e.source, e.identifier) {
-			others = append(others, entry{s.Source, s.Identifier})
+		for _, s := range servers.Spellings(e.Source, e.Identifier) {
+			others = append(others, entry{Source: s.Source, Identifier: s.Identifier})
 		}
 	}
 	return others
 }
 
 func isReference(e entry) bool {
-	_, ok := fhir.Parse(e.identifier)
+	_, ok := fhir.Parse(e.Identifier)
 	return ok
 }

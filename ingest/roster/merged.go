@@ -21,9 +21,7 @@ func (l Lists) MergedNumbers(ctx context.Context, list *schema.Table, added []re
 		return nil, err
 	}
 	use, _ := l.useOf(list)
-	err = l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
-		delete(merges.found, renumber.Patient{Source: e.source, Identifier: e.identifier})
-	})
+	err = l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) { delete(merges.found, e) })
 	return l.rowsOfList(list, merges.found), err
 }
 
@@ -113,12 +111,8 @@ func (m *Merges) followLinks(l Lists, numbers []renumber.Patient) (found []renum
 func (m *Merges) followRows(
 	ctx context.Context, l Lists, t *schema.Table, numbers []renumber.Patient,
 ) ([]renumber.Patient, error) {
-	entries := make([]entry, len(numbers))
-	for i, p := range numbers {
-		entries[i] = entry{p.Source, p.Identifier}
-	}
 	concerned := sourcesOf(t, numbers)
-	finder := l.finderOf(t, entries)
+	finder := l.finderOf(t, numbers)
 	histories := finder.Histories(concerned)
 	found, err := finder.Merged(ctx, histories, concerned)
 	if err != nil {

@@ -112,8 +112,8 @@ func (l Lists) entriesWithTwins(ctx context.Context, list *schema.Table, use pro
 	var entries []entry
 	twins := l.Twins()
 	err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
-		for _, code := range twins.With(e.source) {
-			entries = append(entries, entry{strings.TrimSpace(code), e.identifier})
+		for _, code := range twins.With(e.Source) {
+			entries = append(entries, entry{Source: strings.TrimSpace(code), Identifier: e.Identifier})
 		}
 	})
 	return entries, err
@@ -163,8 +163,8 @@ func (f forms) set(entries []entry) subject.Set {
 	var b subject.SetBuilder
 	for _, e := range entries {
 		f.add(&b, e)
-		if number := plainNumber(e.identifier); f.numbers && number != e.identifier {
-			f.add(&b, entry{e.source, number})
+		if number := plainNumber(e.Identifier); f.numbers && number != e.Identifier {
+			f.add(&b, entry{Source: e.Source, Identifier: number})
 		}
 	}
 	return b.Set()
@@ -172,18 +172,18 @@ func (f forms) set(entries []entry) subject.Set {
 
 func (f forms) add(b *subject.SetBuilder, e entry) {
 	codes := f.sources
-	if e.source != "" {
-		codes = []string{e.source}
+	if e.Source != "" {
+		codes = []string{e.Source}
 	}
 
-	b.Add(e.source, e.identifier)
+	b.Add(e.Source, e.Identifier)
 	for label, secret := range f.secrets {
-		b.Add(e.source, subject.Under(label, secret, e.identifier))
+		b.Add(e.Source, subject.Under(label, secret, e.Identifier))
 		if label == subject.CarriedLabel {
 			continue
 		}
 		for _, source := range codes {
-			b.Add("", subject.Under(label, secret, subject.Key(source, e.identifier)))
+			b.Add("", subject.Under(label, secret, subject.Key(source, e.Identifier)))
 		}
 	}
 }

@@ -25,7 +25,7 @@ func (l Lists) CheckAsText(ctx context.Context, t *schema.Table, column schema.C
 			return err
 		}
 		for e := range listed {
-			if !listed[entry{e.source, plainNumber(e.identifier)}] {
+			if !listed[entry{Source: e.Source, Identifier: plainNumber(e.Identifier)}] {
 				return errs.New(errs.Conflict, "list-padded",
 					"the opt-out list %q has entries such as 007, which would no longer hide 7 once column %q is text",
 					list.Name, column.Name).WithHint("add those entries without their leading zeros, then try again")

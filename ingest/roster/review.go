@@ -71,7 +71,7 @@ func (l Lists) review(
 
 	heading := list.Columns[list.ColumnByID(use.Identifier)].Name
 	isNamesake := func(t protection.Target) bool { return t.Table.Column(heading) >= 0 }
-	if !slices.ContainsFunc(use.Targets, isNamesake) && c.IsEntry(ctx, l.Read, l.Snap, rights, heading) {
+	if !slices.ContainsFunc(use.Targets, isNamesake) && c.IsEntry(ctx, l.Snap, rights, heading) {
 		return nil, errs.New(errs.Meaning, "list-incomplete", "list %q seems to come from a file without a "+
 			"header: its first entry has become the name of its column", list.Name).
 			WithHint("drop the table and load the file with header=0; if the name is no entry, rename the column")
@@ -107,7 +107,7 @@ func (c *Change) hasEntry(ctx context.Context, l Lists, rights *access.Rights, l
 				return true
 			}
 			if identifier := subject.Canonical([]byte(cell)); len(identifier) > 0 {
-				probe.entries[entry{identifier: string(identifier)}] = true
+				probe.entries[entry{Identifier: string(identifier)}] = true
 			}
 		}
 	}
@@ -129,15 +129,13 @@ func locate(lines []Skipped) string {
 }
 
 // IsEntry reports whether a heading resembles the entries, or names somebody in a table that uses the list.
-func (c *Change) IsEntry(
-	ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights, heading string,
-) bool {
+func (c *Change) IsEntry(ctx context.Context, snap *catalog.Snapshot, rights *access.Rights, heading string) bool {
 	if c.Resembles(heading) {
 		return true
 	}
 	probe := *c
-	probe.entries = map[entry]bool{{identifier: string(subject.Canonical([]byte(heading)))}: true}
-	unmatched := probe.countUnmatched(ctx, read, snap, rights)
+	probe.entries = map[entry]bool{{Identifier: string(subject.Canonical([]byte(heading)))}: true}
+	unmatched := probe.countUnmatched(ctx, c.lists.Read, snap, rights)
 	return unmatched != nil && *unmatched == 0
 }
 
@@ -148,7 +146,7 @@ func (c *Change) Resembles(heading string) bool {
 	}
 	letters := lettersOf(heading)
 	for e := range c.entries {
-		if lettersOf(e.identifier) == letters {
+		if lettersOf(e.Identifier) == letters {
 			return true
 		}
 	}

@@ -35,15 +35,15 @@ func (s *search) in(ctx context.Context, target protection.Target) bool {
 	wanted, named := map[string][]entry{}, map[string]bool{}
 	for e := range s.missing {
 		if s.ofPlatform {
-			for _, other := range s.servers.Spellings(e.source, e.identifier) {
+			for _, other := range s.servers.Spellings(e.Source, e.Identifier) {
 				wanted[other.Identifier] = append(wanted[other.Identifier], e)
 			}
 		}
-		wanted[e.identifier] = append(wanted[e.identifier], e)
-		if number := plainNumber(e.identifier); numeric && number != e.identifier {
+		wanted[e.Identifier] = append(wanted[e.Identifier], e)
+		if number := plainNumber(e.Identifier); numeric && number != e.Identifier {
 			wanted[number] = append(wanted[number], e)
 		}
-		for _, code := range s.twins.With(e.source) {
+		for _, code := range s.twins.With(e.Source) {
 			named[code] = true
 		}
 	}
@@ -52,8 +52,8 @@ func (s *search) in(ctx context.Context, target protection.Target) bool {
 	strikeOff := func(b *batch.Batch) {
 		for row := range b.Len {
 			for _, e := range wanted[string(renumber.Cell(b.Cols[0], row))] {
-				source := cmp.Or(string(renumber.Cell(b.Cols[1], row)), e.source)
-				if !perSource || e.source == "" || source == e.source || s.twins.Are(source, e.source) {
+				source := cmp.Or(string(renumber.Cell(b.Cols[1], row)), e.Source)
+				if !perSource || e.Source == "" || source == e.Source || s.twins.Are(source, e.Source) {
 					delete(s.missing, e)
 				}
 			}

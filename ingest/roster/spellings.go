@@ -73,9 +73,9 @@ func (l Lists) Spellings(ctx context.Context) (*Spellings, error) {
 	err := l.Read.each(ctx, l.Snap, list, use, func(e entry, slot catalog.Slot) {
 		if slot.Period == protection.SimilarPeriod {
 			s.similar[e] = true
-		} else if folded := fold(e.identifier); !slices.Contains(s.given[folded], e) {
+		} else if folded := fold(e.Identifier); !slices.Contains(s.given[folded], e) {
 			s.given[folded] = append(s.given[folded], e)
-			sources[e.source] = true
+			sources[e.Source] = true
 		}
 	})
 	if err != nil {
@@ -88,20 +88,14 @@ func (l Lists) Spellings(ctx context.Context) (*Spellings, error) {
 	return s, nil
 }
 
-func (e entry) patient() renumber.Patient {
-	return renumber.Patient{Source: e.source, Identifier: e.identifier}
-}
-
-func entryOf(p renumber.Patient) entry { return entry{p.Source, p.Identifier} }
-
-func (s *Spellings) isGiven(e entry) bool { return slices.Contains(s.given[fold(e.identifier)], e) }
+func (s *Spellings) isGiven(e entry) bool { return slices.Contains(s.given[fold(e.Identifier)], e) }
 
 func (s *Spellings) isListed(e entry) bool { return s.similar[e] || s.isGiven(e) }
 
 // causesOf returns the given entries for which a similar one may have been added.
 func (s *Spellings) causesOf(similar entry) []entry {
-	return slices.DeleteFunc(slices.Clone(s.given[fold(similar.identifier)]), func(e entry) bool {
-		return e.source != similar.source || e == similar
+	return slices.DeleteFunc(slices.Clone(s.given[fold(similar.Identifier)]), func(e entry) bool {
+		return e.Source != similar.Source || e == similar
 	})
 }
 
@@ -110,7 +104,7 @@ func (s *Spellings) GivenSince(old *Spellings) (added []renumber.Patient) {
 	for _, entries := range s.given {
 		for _, e := range entries {
 			if !old.isGiven(e) {
-				added = append(added, e.patient())
+				added = append(added, e)
 			}
 		}
 	}
@@ -127,7 +121,7 @@ func (l Lists) EntriesIn(ctx context.Context, deliveries ...schema.ID) (given []
 	for _, id := range deliveries {
 		err := l.Read.eachIn(ctx, l.Snap.RowsOf(id), list, use, func(e entry, slot catalog.Slot) {
 			if slot.Period != protection.SimilarPeriod {
-				given = append(given, e.patient())
+				given = append(given, e)
 			}
 		})
 		if err != nil {
@@ -172,12 +166,12 @@ func (l Lists) EntriesNear(
 		}
 		spellings := spellingsOf(p.Source)
 		for _, e := range entries {
-			if isAtSource := meetsAll(p.Source) || e.source == "" || slices.Contains(spellings, e.source); !isAtSource {
+			if isAtSource := meetsAll(p.Source) || e.Source == "" || slices.Contains(spellings, e.Source); !isAtSource {
 				continue
 			}
-			other := entry{e.source, p.Identifier}
-			if !near[e.patient()] && !s.isListed(other) && !decided.differ(e, other) {
-				near[e.patient()] = true
+			other := entry{Source: e.Source, Identifier: p.Identifier}
+			if !near[e] && !s.isListed(other) && !decided.differ(e, other) {
+				near[e] = true
 			}
 		}
 		return true
@@ -211,9 +205,9 @@ func (l Lists) SimilarEntries(ctx context.Context, s *Spellings, given []renumbe
 
 	added, decided := map[renumber.Patient]bool{}, l.decisions()
 	for _, one := range found {
-		other := entry{one.Given.Source, one.Stored.Identifier}
-		if !s.isListed(other) && !decided.differ(entryOf(one.Given), other) {
-			added[other.patient()] = true
+		other := entry{Source: one.Given.Source, Identifier: one.Stored.Identifier}
+		if !s.isListed(other) && !decided.differ(one.Given, other) {
+			added[other] = true
 		}
 	}
 	merges, err := l.FindMerges(ctx, slices.Collect(maps.Keys(added)), (*schema.Table).IsProtectedOriginal)
@@ -221,7 +215,7 @@ func (l Lists) SimilarEntries(ctx context.Context, s *Spellings, given []renumbe
 		return l.rowsOfList(s.List, added), err
 	}
 	for p := range merges.found {
-		if !s.isListed(entryOf(p)) {
+		if !s.isListed(p) {
 			added[p] = true
 		}
 	}
@@ -234,7 +228,7 @@ func (l Lists) StillSimilar(ctx context.Context, s, old *Spellings) (*batch.Batc
 	kept := map[renumber.Patient]bool{}
 	for e := range old.similar {
 		if !s.isListed(e) && len(s.causesOf(e)) > 0 {
-			kept[e.patient()] = true
+			kept[e] = true
 		}
 	}
 	merges, err := l.FindMerges(ctx, slices.Collect(maps.Keys(kept)), (*schema.Table).IsProtectedOriginal)
@@ -242,7 +236,7 @@ func (l Lists) StillSimilar(ctx context.Context, s, old *Spellings) (*batch.Batc
 		return l.rowsOfList(s.List, kept), err
 	}
 	for p := range merges.found {
-		if old.similar[entryOf(p)] && !s.isListed(entryOf(p)) {
+		if old.similar[p] && !s.isListed(p) {
 			kept[p] = true
 		}
 	}

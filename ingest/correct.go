@@ -73,14 +73,9 @@ func (l *Loader) eachRow(
 	if err != nil {
 		return nil, err
 	}
-	rejects, err := l.writer.Receipts().OpenRejects(ctx, d)
-	if err != nil {
-		return nil, err
-	}
-	defer rejects.Close()
 
 	size := 0
-	return editor, rejects.Each(func(r *reject.Record) error {
+	return editor, l.writer.Receipts().EachReject(ctx, d, func(r *reject.Record) error {
 		if wanted(r) {
 			for _, row := range editor.Rows(r) {
 				size += len(row.Text)

@@ -30,12 +30,7 @@ func (l *Loader) EachReject(ctx context.Context, d *catalog.Delivery, fn func(Re
 	if lifecycle.IsRetired(l.cfg.Catalog.Snapshot(), d) {
 		return nil
 	}
-	rejects, err := l.writer.Receipts().OpenRejects(ctx, d)
-	if err != nil {
-		return err
-	}
-	defer rejects.Close()
-	return rejects.Each(func(r *reject.Record) error {
+	return l.writer.Receipts().EachReject(ctx, d, func(r *reject.Record) error {
 		return fn(RejectRecord{
 			Line: r.Line, ByteOffset: r.ByteOffset, Column: r.Column, Reason: r.Reason,
 			Raw:      cmp.Or(r.Raw, base64.StdEncoding.EncodeToString(r.RawBase64)),

@@ -41,18 +41,9 @@ func (rd Reader) Audit(ctx context.Context, d *catalog.Delivery) error {
 	if d.Rejected == 0 {
 		return nil
 	}
-	return rd.auditRejects(ctx, d, unbalanced)
-}
-
-func (rd Reader) auditRejects(ctx context.Context, d *catalog.Delivery, unbalanced func(string, ...any) error) error {
-	rejects, err := rd.OpenRejects(ctx, d)
-	if err != nil {
-		return err
-	}
-	defer rejects.Close()
 
 	stored := int64(0)
-	err = rejects.Each(func(*reject.Record) error {
+	err = rd.EachReject(ctx, d, func(*reject.Record) error {
 		stored++
 		return nil
 	})

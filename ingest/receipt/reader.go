@@ -207,6 +207,16 @@ func (rd Reader) OpenRejects(ctx context.Context, d *catalog.Delivery) (*reject.
 	return reject.NewReader(f)
 }
 
+// EachReject calls visit for every rejected record of a delivery, in file order.
+func (rd Reader) EachReject(ctx context.Context, d *catalog.Delivery, visit func(*reject.Record) error) error {
+	rejects, err := rd.OpenRejects(ctx, d)
+	if err != nil {
+		return err
+	}
+	defer rejects.Close()
+	return rejects.Each(visit)
+}
+
 // WithRejects calls read with a delivery's rejected records, unless it has none or has lost them for good.
 func (rd Reader) WithRejects(ctx context.Context, d *catalog.Delivery, read func(*reject.Reader) error) error {
 	if _, ok := d.File(reject.FileName); !ok {

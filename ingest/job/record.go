@@ -10,7 +10,6 @@ import (
 
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // A job record is the JSON of a Job.
@@ -29,8 +28,6 @@ func (reg *Registry) writeRecord(j *Job) error {
 	}
 	return durable.Write(reg.path(j.ID.String()), recordKind, recordVersion, append(body, '\n'))
 }
-
-func (reg *Registry) remove(id schema.ID) error { return os.Remove(reg.path(id.String())) }
 
 func (reg *Registry) readRecord(name string) (j Job, err error) {
 	version, body, err := durable.Read(reg.path(name), recordKind)
@@ -77,12 +74,8 @@ func (reg *Registry) loadRecords() error {
 		}
 
 		j.Result = nil
-		e := &entry{Job: j, changed: make(chan struct{})}
-		reg.jobs[j.ID] = e
+		reg.jobs[j.ID] = &entry{Job: j, changed: make(chan struct{})}
 		kinds[j.Kind] = true
-		if !j.State.Ended() {
-			reg.interrupted[j.ID] = e
-		}
 	}
 
 	for kind := range kinds {
@@ -93,10 +86,6 @@ func (reg *Registry) loadRecords() error {
 
 // marshalResult encodes a result, or a placeholder if it is too large.
 func marshalResult(v any) json.RawMessage {
-	if v == nil {
-		return nil
-	}
-
 	text, err := json.Marshal(v)
 	if err != nil {
 		panic("BUG: job: result does not marshal: " + err.Error())

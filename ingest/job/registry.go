@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -58,13 +59,12 @@ type Spec struct {
 
 // Registry tracks the jobs of one node.
 type Registry struct {
-	cfg         Config
-	mu          sync.Mutex
-	jobs        map[schema.ID]*entry
-	interrupted map[schema.ID]*entry // by a crash, and not yet resumed
-	ctx         context.Context
-	stop        context.CancelFunc
-	group       sync.WaitGroup
+	cfg   Config
+	mu    sync.Mutex
+	jobs  map[schema.ID]*entry
+	ctx   context.Context
+	stop  context.CancelFunc
+	group sync.WaitGroup
 
 	watching int
 }
@@ -80,6 +80,9 @@ type entry struct {
 	published time.Time
 }
 
+// isInterrupted reports whether the job was running when an earlier process ended, and has not been resumed.
+func (e *entry) isInterrupted() bool { return !e.State.Ended() && e.cancel == nil }
+
 var errCanceled = errors.New("the job was canceled")
 
 // Open loads the job records. Interrupted jobs wait for Resume or FailInterrupted.
@@ -90,7 +93,7 @@ func Open(cfg Config) (*Registry, error) {
 	if cfg.Cluster == nil {
 		cfg.Cluster = pieces.New(pieces.Config{})
 	}
-	reg := &Registry{cfg: cfg, jobs: map[schema.ID]*entry{}, interrupted: map[schema.ID]*entry{}}
+	reg := &Registry{cfg: cfg, jobs: map[schema.ID]*entry{}}
 	reg.ctx, reg.stop = context.WithCancel(context.Background())
 	return reg, reg.loadRecords()
 }
@@ -235,7 +238,7 @@ func (reg *Registry) trimHistory(kind string) {
 
 	slices.SortFunc(ended, func(x, y *entry) int { return y.Ended.Compare(*x.Ended) })
 	for _, e := range ended[reg.cfg.MaxHistory:] {
-		if err := reg.remove(e.ID); err != nil {
+		if err := os.Remove(reg.path(e.ID.String())); err != nil {
 			reg.cfg.Logger.Warn("an old job's record could not be removed", "job", e.ID.String(), "error", err)
 		}
 		delete(reg.jobs, e.ID)

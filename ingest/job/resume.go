@@ -11,11 +11,10 @@ import (
 func (reg *Registry) Resume(id schema.ID, do Work) (Job, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	e, ok := reg.interrupted[id]
-	if !ok {
+	e, ok := reg.jobs[id]
+	if !ok || !e.isInterrupted() {
 		return Job{}, errs.New(errs.NotFound, "unknown-job", "there is no interrupted job %s", id)
 	}
-	delete(reg.interrupted, id)
 	e.resumable = true
 	e.Phases, e.Progress = nil, Progress{}
 	return reg.launch(e, do)
@@ -25,8 +24,10 @@ func (reg *Registry) Resume(id schema.ID, do Work) (Job, error) {
 func (reg *Registry) FailInterrupted() {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	for id, e := range reg.interrupted {
-		delete(reg.interrupted, id)
+	for _, e := range reg.jobs {
+		if !e.isInterrupted() {
+			continue
+		}
 		end := e.Job
 		end.Ended, end.State = new(now()), Failed
 		if e.CancelRequested {

@@ -41,7 +41,7 @@ func (c *conversion) withCommand(e *errs.Error) *errs.Error {
 	if c.target.Version == 0 {
 		c.ld.alterTemplate(&remedy)
 	}
-	params := req.paramsWith(nil)
+	params := maps.Collect(maps.All(req.params))
 	if len(remedy.Readings) > 0 && c.measured.Value != 0 {
 		return askForNotation(remedy.Readings)
 	}
@@ -94,14 +94,6 @@ func askForNotation(choices []advise.Reading) *errs.Error {
 		readings = append(readings, infer.Reading{Option: r.Option, Value: r.Value, Effect: r.Effect})
 	}
 	return infer.Ask(fmt.Sprintf("column %q can be read in several ways", choices[0].Column), readings...)
-}
-
-// paramsWith returns the request's parameters, overridden by others.
-func (r *Request) paramsWith(others map[string]string) map[string]string {
-	params := map[string]string{}
-	maps.Copy(params, r.params)
-	maps.Copy(params, others)
-	return params
 }
 
 func formatParams(params map[string]string) string {

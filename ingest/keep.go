@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"time"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -78,7 +79,8 @@ func (ld *load) holdLines(ctx context.Context, t *schema.Table, u *unclearHeader
 			return nil, err
 		}
 	}
-	upload := keptUpload{Parameters: req.paramsWith(nil), Extraction: ld.body.Extraction(), HasRival: req.HasRival}
+	upload := keptUpload{Extraction: ld.body.Extraction(), HasRival: req.HasRival}
+	upload.Parameters = maps.Collect(maps.All(req.params))
 	if u.file.Parquet != nil { // its rows are kept as JSON Lines
 		upload.Extraction.Container.Columns = u.file.Parquet.Columns()
 	}

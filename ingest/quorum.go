@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage/errcode"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/panics"
 )
 
@@ -30,10 +31,8 @@ func (ld *load) runWithQuorum(ctx context.Context) (*Receipt, error) {
 	defer cancel(nil)
 	go func() {
 		for range quorumWatch / quorumInterval {
-			select {
-			case <-ctx.Done():
+			if !loop.Sleep(ctx, quorumInterval) {
 				return
-			case <-time.After(quorumInterval):
 			}
 			if err := panics.Catch(func() error { return check(ctx) }); err != nil {
 				cancel(err)

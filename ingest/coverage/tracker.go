@@ -193,17 +193,12 @@ func (tr *tracked) build(snap *catalog.Snapshot, t *schema.Table, now time.Time)
 
 // sourcesBeside adds the sources that deliver without being expected, as far as there is room.
 func (tr *tracked) sourcesBeside(expected []string, periods int) []string {
-	all := map[string]bool{}
-	for _, source := range expected {
-		all[source] = true
-	}
-	for source := range tr.live {
-		all[source] = true
-	}
+	all := slices.AppendSeq(slices.Clone(expected), maps.Keys(tr.live))
+	all = slices.Compact(slices.Sorted(slices.Values(all)))
 	if len(all)*periods > 2*MaxSlots {
 		return expected
 	}
-	return slices.Sorted(maps.Keys(all))
+	return all
 }
 
 func markExpected(row []sources.Mark, periods []sources.Period, active span) {

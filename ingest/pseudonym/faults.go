@@ -22,25 +22,23 @@ func (r *Refusal) Error() string {
 	return text
 }
 
-// faults collects a Refusal, so that the sender can mend several lines at once.
-type faults struct{ refusal Refusal }
-
-func (f *faults) add(line int64, format string, args ...any) {
-	if r := &f.refusal; len(r.Lines) == maxListedFaults {
+// add collects a fault, so that the sender can mend several lines at once.
+func (r *Refusal) add(line int64, format string, args ...any) {
+	if len(r.Lines) == maxListedFaults {
 		r.More++
 	} else {
 		r.Lines = append(r.Lines, fmt.Sprintf("line %d: %s", line, fmt.Sprintf(format, args...)))
 	}
 }
 
-func (f *faults) suspect(line int64, c column, why string) {
-	f.refusal.Suspect = true
-	f.add(line, "column %q %s", c.heading, why)
+func (r *Refusal) suspect(line int64, c column, why string) {
+	r.Suspect = true
+	r.add(line, "column %q %s", c.heading, why)
 }
 
-func (f *faults) err() error {
-	if len(f.refusal.Lines) == 0 {
+func (r *Refusal) err() error {
+	if len(r.Lines) == 0 {
 		return nil
 	}
-	return &f.refusal
+	return r
 }

@@ -44,7 +44,7 @@ type rewriter struct {
 	mac    hash.Hash
 	out    *bufio.Writer
 	screen *screen
-	faults faults
+	faults Refusal
 }
 
 // Rewrite writes the table of a file as UTF-8 CSV or JSON Lines, with pseudonyms in the configured columns. The same

@@ -21,7 +21,7 @@ const (
 //
 // It is a heuristic, with memory that does not grow with the file.
 type screen struct {
-	faults  *faults
+	faults  *Refusal
 	labels  string // the file's name and headings
 	columns []column
 	keys    []int // the replaced columns

@@ -62,6 +62,5 @@ func (f *Finder) dropResent(ctx context.Context, later []row, movedAt map[Patien
 
 // countedAt reports whether the row counted once the command at a catalog index had been applied.
 func (r row) countedAt(index uint64) bool {
-	wasLive := r.delivery.Added <= index && (r.delivery.Removed == 0 || r.delivery.Removed > index)
-	return wasLive && r.shelf == schema.Current
+	return r.delivery.LiveAt(index) && r.shelf == schema.Current
 }

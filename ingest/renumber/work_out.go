@@ -2,6 +2,7 @@ package renumber
 
 import (
 	"context"
+	"hash/maphash"
 
 	"github.com/zeebo/xxh3"
 
@@ -41,7 +42,7 @@ func (f *Finder) workOut(ctx context.Context, c comparison) (*record, error) {
 	}
 
 	recorder := NewRecorder(f.Table, f.Secret)
-	patients := map[uint64]checksums{}
+	patients, seed := map[uint64]checksums{}, maphash.MakeSeed()
 	err = f.eachCompared(ctx, c, nil, func(side int, r row) {
 		id := xxh3.HashStringSeed(r.Identifier, xxh3.HashString(r.Source))
 		p, known := patients[id]
@@ -52,7 +53,8 @@ func (f *Finder) workOut(ctx context.Context, c comparison) (*record, error) {
 		if !known {
 			p.number = f.hash(r.Identifier)
 		}
-		p.sums[side] += mix(r.signature(kept))
+		// A plain sum of signatures would be a sum of cells, which does not tell which cells share a row.
+		p.sums[side] += maphash.Comparable(seed, r.signature(kept))
 		patients[id] = p
 	})
 	if err != nil {
@@ -100,13 +102,4 @@ func pairUp(changed []checksums, addPair func(from, to numberHash)) {
 			}
 		}
 	}
-}
-
-// mix keeps a sum of signatures from being a sum of cells, which would not tell which cells share a row. It is the
-// finalizer of SplitMix64.
-func mix(h uint64) uint64 {
-	h += 0x9e3779b97f4a7c15
-	h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
-	h = (h ^ h>>27) * 0x94d049bb133111eb
-	return h ^ h>>31
 }

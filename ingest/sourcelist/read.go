@@ -1,6 +1,7 @@
 package sourcelist
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -176,12 +177,8 @@ func mergeSource(into *sources.Source, read sources.Source) error {
 	}
 
 	into.Contacts = append(into.Contacts, read.Contacts...)
-	for field, value := range map[*string]string{
-		&into.Name: read.Name, &into.FirstPeriod: read.FirstPeriod, &into.LastPeriod: read.LastPeriod,
-	} {
-		if value != "" {
-			*field = value
-		}
-	}
+	into.Name = cmp.Or(read.Name, into.Name)
+	into.FirstPeriod = cmp.Or(read.FirstPeriod, into.FirstPeriod)
+	into.LastPeriod = cmp.Or(read.LastPeriod, into.LastPeriod)
 	return nil
 }

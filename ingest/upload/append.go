@@ -56,10 +56,7 @@ func (s *Store) lock(ctx context.Context, id schema.ID, interrupt func()) (*uplo
 }
 
 func (s *Store) acquire(ctx context.Context, u *upload) error {
-	timeout, retry := time.NewTimer(lockTimeout), time.NewTicker(interruptEvery)
-	defer timeout.Stop()
-	defer retry.Stop()
-
+	timeout, retry := time.After(lockTimeout), time.Tick(interruptEvery)
 	for {
 		s.mu.Lock()
 		if u.interrupt != nil {
@@ -69,8 +66,8 @@ func (s *Store) acquire(ctx context.Context, u *upload) error {
 		select {
 		case u.busy <- struct{}{}:
 			return nil
-		case <-retry.C:
-		case <-timeout.C:
+		case <-retry:
+		case <-timeout:
 			return errs.New(errs.Busy, "upload-locked", "upload %s is being written to by another request", u.ID)
 		case <-ctx.Done():
 			return errs.New(errs.Canceled, "canceled", "the request ended while it waited: %w", ctx.Err())

@@ -20,22 +20,17 @@ func (s *Store) Preview(ctx context.Context, id schema.ID, opts ingest.Options) 
 
 // Examine is Preview for up to limit bytes.
 func (s *Store) Examine(ctx context.Context, id schema.ID, limit int64, opts ingest.Options) (*ingest.Sniffed, error) {
-	s.mu.Lock()
-	u, err := s.find(id)
+	u, err := s.Get(id)
 	if err != nil {
-		s.mu.Unlock()
 		return nil, err
 	}
-
-	offset, length, spent := u.offset, u.Length, u.Commit.loaded()
-	s.mu.Unlock()
-	if spent {
+	if u.Delivery != nil {
 		return nil, errs.New(errs.Gone, "upload-loaded", "upload %s is loaded and its bytes are gone", id).
 			WithHint("query the table")
 	}
-	if offset < min(PreviewBytes, length) {
+	if needed := min(PreviewBytes, u.Length); u.Offset < needed {
 		return nil, errs.New(errs.Conflict, "preview-too-early",
-			"a preview needs the first %d bytes; the upload has %d", min(PreviewBytes, length), offset)
+			"a preview needs the first %d bytes; the upload has %d", needed, u.Offset)
 	}
 
 	f, err := os.Open(s.path(id, dataSuffix))
@@ -43,5 +38,5 @@ func (s *Store) Examine(ctx context.Context, id schema.ID, limit int64, opts ing
 		return nil, diskError("read the upload", err)
 	}
 	defer f.Close()
-	return ingest.Preview(ctx, io.LimitReader(f, offset), offset == length, limit, opts)
+	return ingest.Preview(ctx, io.LimitReader(f, u.Offset), u.Complete, limit, opts)
 }

@@ -36,7 +36,8 @@ done
 step small-hospitals bin/assay bench rivals --track hospitals --hospitals 200 --months 13 --rows 7800000 --equal-sizes \
 	--skip yardsticks,pages --out "$out/small-hospitals"
 track load --rows 4000000 --engines assay,duckdb --queries L01,L02,L03,L04,L05,L06
-step keyed-load bin/assay bench rivals --track load --queries L07,L08 --runs 3 --out "$out/keyed-load"
+step writes bin/assay bench rivals --track load --rows 500000 --runs 1 --out "$out/writes" \
+	--queries "$(echo {L{07..17},C{01..11}}{,p,s,ps} | tr ' ' ,)"
 for name in tpch ssb groupby join; do track $name --engines assay,duckdb; done
 track untuned
 track untuned-same

@@ -22,5 +22,5 @@
 // disk hash to the rows converted. Otherwise it commits nothing.
 //
 // A load runs a reader, a scanner and a few converters, all of which have stopped when Load returns. Callers must limit
-// concurrent loads, since each may use Config.MemoryBytes.
+// concurrent loads, since each may use Config.MemoryBytes beside its part of Config.SharedBytes.
 package ingest

@@ -5,13 +5,15 @@
 //
 //	a new delivery   insert.go, refresh.go
 //	a new version    change.go, retype.go; both through version.go
-//	a patch          patch.go, patch_side_files.go
+//	new files        patch.go, patch_side_files.go
+//
+// The last two write their segments as a storage.Patch, which copies whatever has not changed.
 //
 // A version replaces a delivery under a new ID, and shares the segments that did not change. The original stays until
 // the history is purged, so queries of the past read it, and an UPDATE or DELETE can be reverted.
 //
-// A patch swaps files under the same ID and at every index of the catalog, so not even the past keeps the old ones.
-// That is how an erasure reaches a segment:
+// New files take the place of the old under the same ID and at every index of the catalog, so not even the past keeps
+// those. That is how an erasure reaches a segment:
 //
 //  1. Package node/erase puts keyed hashes of the patients on the catalog's erasure list. From then on, write.Intake
 //     drops their rows from whatever is loaded or inserted.

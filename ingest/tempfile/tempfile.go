@@ -1,5 +1,6 @@
-// Package tempfile holds data that a load writes once and then reads, in memory while it is small and else on disk.
-// Creating, filling and deleting a real file for each of its spools would cost a small load a twentieth of its time.
+// Package tempfile holds data that a load writes once and then reads, in memory as far as a [Budget] allows and else on
+// disk. Creating, filling and deleting a real file for each of its spools would cost a small load a twentieth of its
+// time.
 package tempfile
 
 import (

@@ -14,7 +14,6 @@ import (
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/receipt"
-	"github.com/assaydb/assay/ingest/tempfile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/storage/errs"
@@ -139,7 +138,7 @@ func (s *splitting) auditRefusal(ctx context.Context, err error) {
 
 // receive makes the upload readable more than once, and lists its tables.
 func (s *splitting) receive(ctx context.Context) (_ *unpack.Listing, release func(), err error) {
-	spool := tempfile.New(s.loader.cfg.TempDir)
+	spool := s.loader.writer.Sort.Shared.NewFile(s.loader.cfg.TempDir)
 	release = func() {
 		for _, sv := range s.surveys {
 			sv.close()

@@ -77,7 +77,7 @@ func (sv *survey) partition(ctx context.Context, ld *load) error {
 	}
 	defer file.Close()
 	shared, cfg := &sv.passes, &ld.loader.cfg
-	shared.spool = tempfile.New(cfg.TempDir)
+	shared.spool = ld.writer.Sort.Shared.NewFile(cfg.TempDir)
 
 	membership := bufio.NewReader(sv.membership.Reader())
 	var group [2]byte

@@ -166,6 +166,10 @@ func (s *Scanner) fill(c *csvscan.Chunk) error {
 	s.done += s.in.BlankBytes
 	s.in.Blank, s.in.BlankBytes = 0, 0
 	c.High, c.NUL = s.in.High, s.in.NUL
+	if s.at == 0 { // growing by appends would cost a small file a fifth of its time
+		c.Data = slices.Grow(c.Data, len(s.in.Data))
+		c.Fields = slices.Grow(c.Fields, min(len(s.in.Records)*len(s.keys), maxFields))
+	}
 	for ; s.at < len(s.in.Records) && (len(c.Records) == 0 || len(c.Fields)+len(s.keys) <= maxFields); s.at++ {
 		known, rec := len(s.keys), s.in.Records[s.at]
 		if blank(s.in.Raw(&rec)) && rec.Fault == csvscan.NoFault {

@@ -92,6 +92,13 @@ func (d *LoopDisk) Remount(t testing.TB) {
 	if out, err := d.detach(); err != nil {
 		t.Fatalf("unmount: %v %sopen here: %q", err, out, d.openFiles())
 	}
+	// A mount namespace may still keep the file system that has lost its power. For the same file, mount returns that.
+	if out, err := exec.Command("cp", "--sparse=always", d.Image, d.Image+".new").CombinedOutput(); err != nil {
+		t.Fatalf("copy the disk: %v %s", err, out)
+	}
+	if err := os.Rename(d.Image+".new", d.Image); err != nil {
+		t.Fatal(err)
+	}
 	if out, err := d.attach(); err != nil {
 		t.Fatalf("mount again: %v %s", err, out)
 	}

@@ -206,6 +206,26 @@ func TestWishErasesVersionsUnderEarlierNumbers(t *testing.T) {
 	})
 }
 
+// The rows of the earlier number are copied in a type that did not exist while they counted.
+func TestWishErasesEarlierNumbersAfterAWidening(t *testing.T) {
+	for _, widening := range []string{"DECIMAL(12,2)", "TEXT"} {
+		for _, last := range []string{"OPTIMIZE TABLE labs", "ALTER TABLE labs DROP COLUMN day"} {
+			forEachKey(t, func(s site, _ string) {
+				s.sql("ALTER TABLE labs ADD COLUMN score DECIMAL(9,1)", "ALTER TABLE labs ADD COLUMN day DATE",
+					"UPDATE labs SET score = value / 2, day = '2025-01-09'")
+				before := s.asOfNow()
+				s.sql("UPDATE labs SET patient = 'P9' WHERE value = 2")
+				s.sql("ALTER TABLE labs MODIFY COLUMN score "+widening, "ALTER TABLE labs MODIFY COLUMN day TIMESTAMP")
+				s.sql("UPDATE labs SET score = 0.25 WHERE value < 4", last)
+
+				s.erase("P9@H1")
+				s.expectValues(before, "1 3 4 5")
+				s.expectValues("labs", "1 3 4 5")
+			})
+		}
+	}
+}
+
 func TestWishErasesCorrectedResults(t *testing.T) {
 	s := openSite(t, nil).withWishes(wishKeys["key"])
 	past := s.asOfNow()

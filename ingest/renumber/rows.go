@@ -158,7 +158,7 @@ func (f *Finder) eachRow(
 
 	for _, seg := range segments {
 		shelf := seg.Shelf()
-		err := f.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
+		err := f.readAs(ctx, t, ids, seg, func(b *batch.Batch) {
 			who := vectorsOf(b, ids, patient)
 			var p Patient
 			var byID map[uint32]*batch.Vector // most batches have no row that passes

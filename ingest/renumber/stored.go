@@ -64,7 +64,7 @@ func (f *Finder) EachPatientIn(ctx context.Context, s Stored, visit func(Patient
 	ids := slices.Compact(slices.Sorted(slices.Values(columns)))
 	var previous Patient
 	wantsMore := true
-	err := f.Read(ctx, s.Table, ids, []schema.Segment{s.Segment}, func(b *batch.Batch) {
+	err := f.readAs(ctx, s.Table, ids, s.Segment, func(b *batch.Batch) {
 		who := vectorsOf(b, ids, columns)
 		// Rows are sorted by test, so a patient recurs throughout a batch. Its code tells that at once.
 		var isVisited []bool

@@ -11,6 +11,7 @@ const (
 	AmbiguousFile        = "ambiguous-file"
 	BadJSON              = "bad-json"
 	BadToken             = "bad-token"
+	BadWidening          = "bad-widening"
 	ChangeExists         = "change-exists"
 	ChangeReverted       = "change-reverted"
 	DefinitionChanged    = "definition-changed"

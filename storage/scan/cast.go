@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -112,7 +113,7 @@ func castDate(v schema.Value, to schema.Type) (schema.Value, error) {
 }
 
 func castError(from, to schema.Type, why string) error {
-	return errs.New(errs.Internal, "bad-widening", "a stored %s cannot be read as %s: %s", from, to, why)
+	return errs.New(errs.Internal, errcode.BadWidening, "a stored %s cannot be read as %s: %s", from, to, why)
 }
 
 // castBound casts bounds. It returns false if the cast does not preserve order.

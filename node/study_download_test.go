@@ -51,3 +51,19 @@ func TestChecksumsOfAnExtractFailOnceItLosesRows(t *testing.T) {
 		t.Errorf("after an opt-out, %q fail", failed)
 	}
 }
+
+func TestChecksumsOfAnExtractFailOnceItIsAltered(t *testing.T) {
+	for _, change := range []string{
+		"UPDATE study_g.extract_x_visits SET ward = 'Z'",
+		"ALTER TABLE study_g.extract_x_visits RENAME COLUMN ward TO room",
+	} {
+		s, _ := openSite(t, nil).withStudyOfTwoTables()
+		dana := s.as("dana")
+		_, err := s.studies().Keep(dana.ctx, "g", "x")
+		s.must(err)
+		s.sql(change)
+		if failed, _ := dana.failedChecksums(); fmt.Sprint(failed) != "[visits.csv]" {
+			t.Errorf("after %s, %q fail", change, failed)
+		}
+	}
+}

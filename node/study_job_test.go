@@ -87,8 +87,8 @@ func (s site) expectStudyTables(prefix string, want int) {
 
 const (
 	copyOfLabs    = "CREATE TABLE study_g.extract_x_labs"
-	countOfLabs   = "COUNT(*) FROM study_g.extract_x_labs"
-	lastCount     = "COUNT(*) FROM study_g.extract_x_deliveries"
+	hashOfLabs    = "SELECT * FROM study_g.extract_x_labs"
+	lastHash      = "SELECT * FROM study_g.extract_x_deliveries"
 	extractedRows = "SELECT (SELECT COUNT(*) FROM study_g.extract_x_labs), COUNT(*) FROM study_g.extract_x_visits"
 )
 
@@ -121,8 +121,8 @@ func TestExtractJobMeetsChanges(t *testing.T) {
 			s.must(s.as("sam").approve())
 		}, "8,3"},
 		{"end", copyOfLabs, end, ""},
-		{"late end", lastCount, end, ""},
-		{"dropped user", countOfLabs, sql("DROP USER mo"), ""},
+		{"late end", lastHash, end, ""},
+		{"dropped user", hashOfLabs, sql("DROP USER mo"), ""},
 		{"struck member", copyOfLabs, func(s site, spec study.Spec) {
 			spec.Members = []string{"dana"}
 			s.as("dana").apply(spec)
@@ -170,7 +170,7 @@ func (s site) driveJobs() (stop func()) {
 }
 
 func TestExtractJobResumesAtItsMoment(t *testing.T) {
-	for _, before := range []string{copyOfLabs, lastCount} {
+	for _, before := range []string{copyOfLabs, lastHash} {
 		s, _ := openQuietSite(t, nil).withStudyOfTwoTables()
 		dana := s.as("dana")
 		want, err := s.studies().Keep(dana.ctx, "g", "direct")
@@ -188,9 +188,7 @@ func TestExtractJobResumesAtItsMoment(t *testing.T) {
 		j, _ := s.node.Pieces().Get(id)
 		s.must(json.Unmarshal(j.Result, &got))
 		for i, part := range want.Parts {
-			rows := func(p study.Part) string { return "SELECT * FROM " + p.Table }
-			dana.expect(rows(got.Parts[i]), dana.sql(rows(part)).rows, "")
-			if got.Parts[i].Rows != part.Rows {
+			if got.Parts[i].Hash != part.Hash {
 				t.Errorf("got %+v, want %+v", got.Parts[i], part)
 			}
 		}

@@ -7,15 +7,15 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// Observe calls rows with the size of each batch before Next returns it; an error ends the result instead. It calls
+// Observe calls rows with each batch before Next returns it; an error ends the result instead. It calls
 // done once, when the result ends or is closed. Call Observe before the first Next.
-func (r *Result) Observe(rows func(n int) error, done func()) {
+func (r *Result) Observe(rows func(*batch.Batch) error, done func()) {
 	r.source = &observedRows{rowSource: r.source, rows: rows, done: sync.OnceFunc(done)}
 }
 
 type observedRows struct {
 	rowSource
-	rows func(n int) error
+	rows func(*batch.Batch) error
 	done func()
 	err  error
 }
@@ -25,7 +25,7 @@ func (o *observedRows) next(ctx context.Context) (b *batch.Batch, _ error) {
 		b, o.err = o.rowSource.next(ctx)
 	}
 	if b != nil && o.err == nil {
-		o.err = o.rows(b.NumSelected())
+		o.err = o.rows(b)
 	}
 
 	if b == nil || o.err != nil {

@@ -11,24 +11,26 @@ import (
 	"io"
 	"strings"
 
-	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/raft/access"
 )
 
 // writePart writes a table as CSV. Its rows are sorted, so the same rows give the same checksum.
-// The query timeout does not apply, or a large extract could be kept but not downloaded.
-func (s Studies) writePart(ctx context.Context, w io.Writer, part *Part) (rows int64, sum string, _ error) {
-	sql := "SELECT * FROM " + part.Table + " ORDER BY ALL"
-	res, err := s.Run(ctx, &planner.Request{SQL: sql, ReadOnly: true, Untimed: true})
+// It completes the part with what the file has now.
+func (s Studies) writePart(ctx context.Context, w io.Writer, part *Part) error {
+	res, err := s.queryPart(ctx, part, " ORDER BY ALL")
 	if err != nil {
-		return 0, "", withoutSQL(err)
+		return err
 	}
 	defer res.Close()
 
-	hash := sha256.New()
-	rows, err = encode.WriteAll(ctx, io.MultiWriter(w, hash), res, encode.CSV, encode.Options{Defuse: true})
-	return rows, hex.EncodeToString(hash.Sum(nil)), err
+	now, sum := contentOf(res), sha256.New()
+	_, err = encode.WriteAll(ctx, io.MultiWriter(w, sum), res, encode.CSV, encode.Options{Defuse: true})
+	part.RowsNow, part.SHA256Now = &now.rows, hex.EncodeToString(sum.Sum(nil))
+	if now.hash() == part.Hash {
+		part.SHA256 = part.SHA256Now
+	}
+	return err
 }
 
 // Download returns a function that writes an extract as a ZIP archive. If that fails, the archive lacks its end.
@@ -59,12 +61,8 @@ func (s Studies) writeArchive(ctx context.Context, archive *zip.Writer, e Extrac
 		if err != nil {
 			return err
 		}
-		part.RowsNow = new(int64)
-		if *part.RowsNow, part.SHA256Now, err = s.writePart(ctx, w, part); err != nil {
+		if err := s.writePart(ctx, w, part); err != nil {
 			return err
-		}
-		if part.SHA256 == "" && *part.RowsNow == part.Rows {
-			part.SHA256 = part.SHA256Now
 		}
 		// The checksum of a part that has changed must fail, also if the one that it had is unknown.
 		sums = fmt.Appendf(sums, "%s  %s\n", cmp.Or(part.SHA256, strings.Repeat("0", 2*sha256.Size)), part.File)

@@ -35,6 +35,7 @@ type Part struct {
 	File  string `json:"file"`
 	Table string `json:"table"`
 	Rows  int64  `json:"rows"`
+	Hash  string `json:"hash,omitempty"` // of its columns and values as they were kept
 	// SHA256 is that of the file as it was kept. Only the extracts of releases before 0.7 store it; the download of
 	// any other has it while the part is unchanged.
 	SHA256 string `json:"sha256,omitempty"`

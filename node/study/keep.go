@@ -101,7 +101,7 @@ func (w *worker) keep(ctx context.Context) (Extract, error) {
 	if err := w.commit(ctx, k.grant); err != nil {
 		return Extract{}, err
 	}
-	if err := k.countRows(role); err != nil {
+	if err := k.recordContents(role); err != nil {
 		return Extract{}, err
 	}
 	return k.extract, w.commit(ctx, k.record)
@@ -223,12 +223,11 @@ func (k *keeper) loseMoment() error {
 		WithHint("keep the extract again")
 }
 
-// countRows records the size of each part. An extract can only lose rows, so that tells whether it has changed.
-func (k *keeper) countRows(role context.Context) (err error) {
+func (k *keeper) recordContents(role context.Context) (err error) {
 	for i := 0; i < len(k.extract.Parts) && err == nil; i++ {
-		k.extract.Parts[i].Rows, err = k.rowsOf(role, k.extract.Parts[i])
+		err = k.recordContent(role, &k.extract.Parts[i])
 	}
-	return withoutSQL(err)
+	return err
 }
 
 func (k *keeper) grant(c *change) error {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/batch"
 )
 
 // Engine runs SQL.
@@ -67,7 +68,7 @@ func (r *Reservation) Query(ctx context.Context, engine Engine, req *planner.Req
 
 	res, err := engine.Query(ctx, req)
 	if streaming = err == nil && !res.Changed && len(r.account.budgets) > 0; streaming {
-		res.Observe(r.account.chargeRows, r.Release)
+		res.Observe(func(b *batch.Batch) error { return r.account.chargeRows(b.NumSelected()) }, r.Release)
 	}
 	return res, err
 }

@@ -3,6 +3,7 @@ package storage_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -246,7 +247,7 @@ func TestPatchFailsAtEveryCall(t *testing.T) {
 			disk := storagetest.NewDisk("/data")
 			r := newPatchRig(t, storage.Config{Dir: "/data", FS: disk})
 			original := r.write(valuesOf(storagetest.Rows("H1", 0, 2*patchGroupRows)))
-			isCut := failure != syscall.ENOSPC
+			isCut := errors.Is(failure, storagetest.ErrPower)
 			disk.FailAt(n, failure, isCut)
 			copies := []storage.Copy{storage.CopyWithout(original.Segments[0], roaring.BitmapOf(5))}
 			patched, err := r.patch(&storage.Patch{Copies: copies})

@@ -118,7 +118,7 @@ func (f *writeFiles) export(ctx context.Context, from, to string) error {
 // writeObservations writes the rows of a delivery as a FHIR bulk export.
 func writeObservations(w io.Writer, delivery csvWriter) error {
 	text, into := io.Pipe()
-	defer text.Close()
+	defer func() { _ = text.Close() }() // it never fails
 	go func() { into.CloseWithError(delivery(into)) }()
 
 	records, out := csv.NewReader(text), bufio.NewWriter(w)

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"net"
 
 	"github.com/go-sql-driver/mysql"
@@ -26,9 +27,8 @@ func (a *Assay) LoadData(ctx context.Context, user, token, path, rest string) er
 		return err
 	}
 	db := sql.OpenDB(connector)
-	defer db.Close()
 
 	mysql.RegisterLocalFile(path)
 	_, err = db.ExecContext(ctx, "LOAD DATA LOCAL INFILE "+sqlString(path)+" "+rest)
-	return err
+	return errors.Join(err, db.Close())
 }

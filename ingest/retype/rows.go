@@ -62,7 +62,7 @@ func (p *Plan) cells(b *batch.Batch, first int64) *csvscan.Chunk {
 	p.chunkTexts = 0
 	for row := range values.Len {
 		start := len(ch.Data)
-		end := start
+		var end int
 		switch hasSign := p.comparator >= 0 && !vectors[p.comparator].IsNull(row); {
 		case values.IsNull(row):
 			appendCompanion(p.text, row)

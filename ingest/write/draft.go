@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -106,9 +107,11 @@ func (w *Writer) AddFiles(ctx context.Context, spec Spec, fill func(*Draft) erro
 	if err := fill(d); err != nil {
 		return nil, err
 	}
+	failpoint.Hit("patch/written")
 	sealed, err := d.Seal(ctx)
 	if err != nil {
 		return nil, err
 	}
+	failpoint.Hit("patch/sealed")
 	return sealed, d.Replicate(ctx, sealed)
 }

@@ -58,6 +58,8 @@ var Names = []string{
 	// SQL statements that write rows.
 	"statement/written",
 	"statement/sealed",
+	"patch/written",
+	"patch/sealed",
 	"change/proposing",
 	"change/proposed",
 

@@ -2,7 +2,6 @@ package stored
 
 import (
 	"crypto/sha256"
-	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -85,12 +84,6 @@ func LiveSegments(snap *catalog.Snapshot, d *catalog.Delivery, enough int64) (se
 		}
 	}
 	return segments
-}
-
-// HasShelves reports whether some rows of a delivery are on a shelf, where they do not count; see schema.Shelf.
-func HasShelves(snap *catalog.Snapshot, d *catalog.Delivery) bool {
-	return (d.Shelves || d.Borrows) &&
-		slices.ContainsFunc(snap.RowsOf(d.ID), func(s schema.Segment) bool { return s.IsShelved() })
 }
 
 // AllParts returns the parts under which a scan reads every row of a segment's file, live or not, with the delivery

@@ -17,13 +17,13 @@ func TestDeliveriesInEveryState(t *testing.T) {
 	snap := s.Log.Snapshot()
 
 	for _, c := range []struct {
-		name          string
-		id            schema.ID
-		rows          string
-		held, shelved bool
+		name string
+		id   schema.ID
+		rows string
+		held bool
 	}{
 		{name: "live", id: amendment, rows: "1,p1,5.5"},
-		{name: "partly superseded", id: snap.AfterMoves(first), rows: "1,p1,5.0 2,p2,6.0", shelved: true},
+		{name: "partly superseded", id: snap.AfterMoves(first), rows: "1,p1,5.0 2,p2,6.0"},
 		{name: "held", id: held, rows: "2,other,7.0", held: true},
 	} {
 		d, h, err := stored.Lookup(snap, c.id)
@@ -32,9 +32,6 @@ func TestDeliveriesInEveryState(t *testing.T) {
 		}
 		if got := s.RowsIn(stored.Segments(snap, c.id)); got != c.rows {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.rows)
-		}
-		if got := stored.HasShelves(snap, d); got != c.shelved {
-			t.Errorf("%s: HasShelves is %v", c.name, got)
 		}
 		if live := stored.LiveSegments(snap, d, 1); (len(live) == 1) == c.held {
 			t.Errorf("%s: %d live segments for one row", c.name, len(live))

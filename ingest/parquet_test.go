@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -159,6 +161,33 @@ func TestParquetIntoATable(t *testing.T) {
 	if fixed, err := r.load("t", mended, func(q *ingest.Request) { q.Amends = rec.DeliveryID }); err != nil ||
 		fixed.Accepted != 1 {
 		t.Errorf("a mended row: %+v, %v", fixed, err)
+	}
+}
+
+// The rules for tests, units and ranges work on rows, which a chunk of columns has only if one of them applies.
+func TestParquetResultsAreNormalized(t *testing.T) {
+	type row struct {
+		Test  string  `parquet:"test,dict"`
+		Value float64 `parquet:"value"`
+		Unit  string  `parquet:"unit"`
+		Low   int32   `parquet:"low,dict"`
+		High  int32   `parquet:"high,dict"`
+	}
+	plain := row{"K", 4, "mmol/L", 3, 5}
+	for _, odd := range []row{{"K ", 1, "mmol/L", 3, 5}, {"K", 1, "\u00a0mmol/L", 3, 5}, {"K", 1, "mmol/L", 0, 0}} {
+		r := newRig(t, 0)
+		r.create("labs", []string{"test VARCHAR", "value DOUBLE", "unit VARCHAR", "low INT", "high INT"}, nil, nil)
+		r.declare("labs", measure.Columns{Test: "test", Value: "value", Unit: "unit", RefLow: "low", RefHigh: "high"})
+		rows := append(slices.Repeat([]row{plain}, 15), odd)
+		r.approved(r.mustLoad("labs", parquetFile(t, rows, 8), slot("s", "p")))
+
+		want := []string{`["K" "1" "mmol/L" "3" "5"]`, `["K" "4" "mmol/L" "3" "5"]`}
+		if odd.High == 0 {
+			want[0] = `["K" "1" "mmol/L" "NULL" "NULL"]`
+		}
+		if got := slices.Compact(r.sorted("labs")); !slices.Equal(got, want) {
+			t.Errorf("%v: got %q, want %q", odd, got, want)
+		}
 	}
 }
 

@@ -87,16 +87,16 @@ func (c *cellChecks) add(ch *csvscan.Chunk) {
 	}
 	followed := slices.Concat(c.statuses, c.parts)
 	for i := range ch.Records {
-		row, line := ch.Row(&ch.Records[i]), ch.Records[i].Line+c.file.BaseLine
-		if len(row) < c.file.Width || ch.Records[i].Fault != csvscan.NoFault {
+		rec := &ch.Records[i]
+		if int(rec.Fields) < c.file.Width || rec.Fault != csvscan.NoFault {
 			continue
 		}
-		hasResult := c.value >= 0 && len(ch.Bytes(row[c.value])) > 0
-		if c.test >= 0 && hasResult && slices.Contains(c.file.Dialect.Null, string(ch.Bytes(row[c.test]))) {
+		line, hasResult := rec.Line+c.file.BaseLine, c.value >= 0 && len(ch.Cell(rec, c.value)) > 0
+		if c.test >= 0 && hasResult && slices.Contains(c.file.Dialect.Null, string(ch.Cell(rec, c.test))) {
 			c.emptied.add(line)
 		}
 		for _, s := range followed {
-			s.add(bytes.TrimSpace(ch.Bytes(row[s.field])), line, hasResult)
+			s.add(bytes.TrimSpace(ch.Cell(rec, s.field)), line, hasResult)
 		}
 	}
 }

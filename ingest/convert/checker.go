@@ -22,6 +22,12 @@ type checker struct {
 
 func (k *checker) rows(ch *csvscan.Chunk, width int, rules *Rules, rejects *[]Reject) []rowRef {
 	k.refs = slices.Grow(k.refs[:0], len(ch.Records))
+	isFaulty := func(c csvscan.Column) bool {
+		return c.Len() != len(ch.Records) || c.Longest > rules.MaxCell && rules.MaxCell > 0
+	}
+	if len(ch.Columns) != width || slices.ContainsFunc(ch.Columns, isFaulty) {
+		ch.JoinColumns() // so the rows of a chunk that stays columnar are all its records
+	}
 	dirty := (ch.NUL && bytes.IndexByte(ch.Data, 0) >= 0) || (ch.High && !batch.IsUTF8(ch.Data))
 	if !dirty {
 		k.refs = leadingRows(k.refs, ch.Records, width, rules.MaxCell)
@@ -54,14 +60,19 @@ func leadingRows(refs []rowRef, records []csvscan.Record, width, maxCell int) []
 	return refs
 }
 
-// column returns one field of each row. The result is valid until the next call of column or columns.
-func (k *checker) column(ch *csvscan.Chunk, rows []rowRef, field int) []csvscan.Field {
+// column returns one field of each row, and the text that they lie in. The result is valid until the next call of
+// column or columns.
+func (k *checker) column(ch *csvscan.Chunk, rows []rowRef, field int) (data []byte, _ []csvscan.Field) {
+	if ch.IsColumnar() {
+		cells := ch.Columns[field].Expand(&k.cells)
+		return cells.Text, cells.Fields
+	}
 	cells, fields := slices.Grow(k.cells[:0], len(rows))[:len(rows)], ch.Fields
 	for i, row := range rows {
 		cells[i] = fields[int(row.first)+field]
 	}
 	k.cells = cells
-	return cells
+	return ch.Data, cells
 }
 
 // columns is like column, but joins adjacent fields with their delimiters.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"math"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
@@ -19,6 +20,9 @@ type coder struct {
 	hasNull bool                              // some cell so far was NULL
 	code    func(cell []byte) (int32, Reason) // called on a cache miss
 	sums    []schema.ColumnHash               // hashes of the last vector's dictionary entries
+
+	source  *csvscan.Cells // the dictionary of the latest columnar chunk
+	ofEntry []int32        // the code of each of its entries, or noCode until a row has it
 }
 
 const (
@@ -29,12 +33,8 @@ const (
 // coded converts a column to codes. ok is false if the dictionary is full and the column must be converted flat.
 func (c *Converter) coded(data []byte, cells []csvscan.Field, j int) (v *batch.Vector, bad, ok bool) {
 	k := &c.coders[j]
-	if !k.dict.isOpen() {
-		k.cache = nil
+	if !k.isOpen() {
 		return nil, false, false
-	}
-	if k.cache == nil {
-		k.cache = newCellTable()
 	}
 
 	codes := reuse(c, len(cells), func(o *batch.Vector) []int32 { return o.Codes })
@@ -52,6 +52,47 @@ func (c *Converter) coded(data []byte, cells []csvscan.Field, j int) (v *batch.V
 			return nil, false, false
 		}
 	}
+}
+
+// isOpen reports whether the column is still converted to codes.
+func (k *coder) isOpen() bool {
+	switch {
+	case !k.dict.isOpen():
+		k.cache, k.source, k.ofEntry = nil, nil, nil
+	case k.cache == nil:
+		k.cache = newCellTable()
+	}
+	return k.cache != nil
+}
+
+// recoded is coded for a column that comes with a dictionary of its own. It converts each entry at its first use, and
+// reads no text for the other rows.
+func (c *Converter) recoded(column *csvscan.Column, j int) (v *batch.Vector, bad, ok bool) {
+	k, source := &c.coders[j], column.Dictionary
+	if source == nil || !k.isOpen() {
+		return nil, false, false
+	}
+	if k.source != source {
+		k.source, k.ofEntry = source, slices.Repeat([]int32{noCode}, len(source.Fields))
+	}
+
+	codes := reuse(c, len(column.Codes), func(o *batch.Vector) []int32 { return o.Codes })
+	for i, entry := range column.Codes {
+		if codes[i] = k.ofEntry[entry]; codes[i] != noCode {
+			continue
+		}
+		var why Reason
+		switch codes[i], why = c.codeOf(source.Text, source.Fields[entry], j); {
+		case why != OK:
+			c.fault(i, j, why)
+			bad = true
+		case codes[i] == noCode:
+			return nil, false, false
+		default:
+			k.ofEntry[entry] = codes[i]
+		}
+	}
+	return c.codedVector(j, codes), bad, true
 }
 
 // codeOf returns the code of one cell, nullCode for NULL, or noCode if the dictionary is full.

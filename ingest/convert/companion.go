@@ -30,13 +30,13 @@ func (c *Converter) companion(ch *csvscan.Chunk, rows []rowRef, k Companion, bas
 	v.Valid = reuse(c, len(rows), func(o *batch.Vector) []byte { return o.Valid })
 	v.Off[0] = 0
 
-	field, isText := uint32(c.plan.Fields[k.Base]), k.Role == schema.TextRole
-	for i, row := range rows {
-		switch f, null := ch.Fields[row.first+field], base.IsNull(i); {
+	data, cells := c.check.column(ch, rows, c.plan.Fields[k.Base])
+	for i, f := range cells {
+		switch isText, null := k.Role == schema.TextRole, base.IsNull(i); {
 		case isText && null:
-			v.Data = c.readers[k.Base].appendOddText(v.Data, ch.Bytes(f), f.Escaped())
+			v.Data = c.readers[k.Base].appendOddText(v.Data, data[f.Start:f.End()], f.Escaped())
 		case !isText && !null:
-			comparator, _ := cutComparator(trim(ch.Bytes(f)))
+			comparator, _ := cutComparator(trim(data[f.Start:f.End()]))
 			v.Data = append(v.Data, comparator...)
 		}
 		v.Off[i+1] = uint32(len(v.Data))

@@ -111,6 +111,7 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 	}
 	if bad = c.checkKey(b) || bad; bad {
 		b = c.drop(b, rows, r)
+		ch.JoinColumns() // rejects are described by their rows
 	}
 
 	r.Batch = b
@@ -167,19 +168,25 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	if field < 0 || c.readers[j].form.Placeholders {
 		return batch.NewConst(schema.NullValue(t), len(rows)), false
 	}
-	cells := c.check.column(ch, rows, field)
-	if c.readers[j].form.Signs {
-		return c.signs(ch, cells, j)
+	isSign, isTime := c.readers[j].form.Signs, slices.Contains(c.plan.Times, j)
+	if ch.IsColumnar() && !isSign && !isTime {
+		if v, bad, ok := c.recoded(&ch.Columns[field], j); ok {
+			return v, bad
+		}
 	}
-	if slices.Contains(c.plan.Times, j) {
-		return c.times(ch, cells, j)
+	data, cells := c.check.column(ch, rows, field)
+	switch {
+	case isSign:
+		return c.signs(data, cells, j)
+	case isTime:
+		return c.times(data, cells, j)
 	}
-	if v, bad, ok := c.coded(ch.Data, cells, j); ok {
+	if v, bad, ok := c.coded(data, cells, j); ok {
 		return v, bad
 	}
 	if t.Class() == schema.ClassBytes {
-		bad := t.Kind == schema.JSON && c.checkJSON(ch, rows, j)
-		return c.texts(ch.Data, cells, j), bad
+		bad := t.Kind == schema.JSON && c.checkJSON(data, cells, j)
+		return c.texts(data, cells, j), bad
 	}
 
 	v := &batch.Vector{Type: t, Len: len(rows)}
@@ -187,13 +194,13 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	switch t.Class() {
 	case schema.ClassInt64:
 		v.I = reuse(c, len(rows), func(o *batch.Vector) []int64 { return o.I })
-		return v, fill(c, ch, cells, j, v, v.I, r.int64Parser())
+		return v, fill(c, data, cells, j, v, v.I, r.int64Parser())
 	case schema.ClassInt128:
 		v.W = reuse(c, len(rows), func(o *batch.Vector) []decimal.Int128 { return o.W })
-		return v, fill(c, ch, cells, j, v, v.W, r.int128Parser())
+		return v, fill(c, data, cells, j, v, v.W, r.int128Parser())
 	}
 	v.F = reuse(c, len(rows), func(o *batch.Vector) []float64 { return o.F })
-	return v, fill(c, ch, cells, j, v, v.F, r.doubleParser())
+	return v, fill(c, data, cells, j, v, v.F, r.doubleParser())
 }
 
 // fillPlain converts the cells in the usual notation of v's type, and returns the rows of the others.
@@ -220,12 +227,12 @@ func allRows(rows []int32, n int) []int32 {
 
 // fill parses the cells of a non-text column into out, the payload of v.
 func fill[T any](
-	c *Converter, ch *csvscan.Chunk, cells []csvscan.Field, j int, v *batch.Vector, out []T,
+	c *Converter, data []byte, cells []csvscan.Field, j int, v *batch.Vector, out []T,
 	parse func([]byte) (T, Reason),
 ) (bad bool) {
 	r, hasNullWords := &c.readers[j], len(c.plan.Rules.Null) > 0
-	for _, row := range c.fillPlain(ch.Data, cells, r, v) {
-		i, cell := int(row), ch.Bytes(cells[row])
+	for _, row := range c.fillPlain(data, cells, r, v) {
+		i, cell := int(row), data[cells[row].Start:cells[row].End()]
 		if len(cell) == 0 || hasNullWords && r.rules.isNull(cell) {
 			c.setNull(v, i)
 			continue

@@ -78,17 +78,17 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 		n.caches[field] = make([]cachedCell, cacheSize(len(n.evidence)))
 	}
 
-	cells := n.check.column(ch, rows, field)
-	if s := n.sieveOf(field); s != noSieve && k.passesAll(s, ch.Data, cells) {
+	data, cells := n.check.column(ch, rows, field)
+	if s := n.sieveOf(field); s != noSieve && k.passesAll(s, data, cells) {
 		e.Sieved = true
-		e.nulls += n.countNulls(ch, cells)
+		e.nulls += n.countNulls(data, cells)
 		return
 	}
 
 	// Numbers like earlier ones only need counting.
 	if e.has(classNumber) && !e.has(traitComma) && !k.declared.hasPatterns() {
 		usual := n.summarize(field)
-		n.plain.scan(ch.Data, cells, usual.point)
+		n.plain.scan(data, cells, usual.point)
 		covered := usual.coversFractions(&n.plain)
 		n.rest = selectOthers(n.rest, n.plain.shapes, func(s shape) bool {
 			return covered && usual.coversShape(s) && !n.rules.mayBeNull(s, usual.point)
@@ -102,14 +102,14 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 	var previous csvscan.Field
 	var info cellInfo
 	for _, i := range n.rest {
-		switch cell := ch.Bytes(cells[i]); {
+		switch cell := data[cells[i].Start:cells[i].End()]; {
 		case len(cell) == 0 || n.rules.isNull(cell):
 			e.nulls++
 		default:
-			if f := cells[i]; f.Key() != previous.Key() || !bytes.Equal(cell, ch.Bytes(previous)) {
-				previous, info = f, n.lookup(&k, n.caches[field], ch.Data, f)
+			if f := cells[i]; f.Key() != previous.Key() || !bytes.Equal(cell, data[previous.Start:previous.End()]) {
+				previous, info = f, n.lookup(&k, n.caches[field], data, f)
 			}
-			e.Bare = e.Bare || info.classes.has(classNumber) && !n.inQuotes(ch.Data, cells[i])
+			e.Bare = e.Bare || info.classes.has(classNumber) && !n.inQuotes(data, cells[i])
 			e.add(info, cell, n.BaseLine+ch.Records[rows[i].record].Line)
 		}
 	}
@@ -120,7 +120,7 @@ func (n *Inference) inQuotes(data []byte, f csvscan.Field) bool {
 	return f.Quoted() || n.rules.Typed && f.Start > 0 && data[f.Start-1] == '"'
 }
 
-func (n *Inference) countNulls(ch *csvscan.Chunk, cells []csvscan.Field) (nulls int64) {
+func (n *Inference) countNulls(data []byte, cells []csvscan.Field) (nulls int64) {
 	for _, f := range cells {
 		nulls += int64((f.End() - f.Start - 1) >> 31)
 	}
@@ -128,7 +128,7 @@ func (n *Inference) countNulls(ch *csvscan.Chunk, cells []csvscan.Field) (nulls 
 		return nulls
 	}
 	for _, f := range cells {
-		if cell := ch.Bytes(f); len(cell) > 0 && n.rules.isNull(cell) {
+		if cell := data[f.Start:f.End()]; len(cell) > 0 && n.rules.isNull(cell) {
 			nulls++
 		}
 	}

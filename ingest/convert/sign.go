@@ -27,13 +27,13 @@ func SignOf(cell []byte) (sign string, ok bool) {
 }
 
 // signs converts such a column. With any other text, a result would be neither a measurement nor a limit.
-func (c *Converter) signs(ch *csvscan.Chunk, cells []csvscan.Field, j int) (_ *batch.Vector, bad bool) {
+func (c *Converter) signs(data []byte, cells []csvscan.Field, j int) (_ *batch.Vector, bad bool) {
 	v := &batch.Vector{
 		Type: schema.TypeVarchar, Len: len(cells), Off: make([]uint32, len(cells)+1), Valid: make([]byte, len(cells)),
 	}
 	for i, f := range cells {
-		sign, ok := SignOf(ch.Bytes(f))
-		if !ok && !c.plan.Rules.isNull(ch.Bytes(f)) {
+		sign, ok := SignOf(data[f.Start:f.End()])
+		if !ok && !c.plan.Rules.isNull(data[f.Start:f.End()]) {
 			c.fault(i, j, NotSign)
 			bad = true
 		}

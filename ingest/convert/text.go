@@ -98,11 +98,9 @@ func copyTexts(out []byte, off []uint32, valid, data []byte, cells []csvscan.Fie
 	return len(cells)
 }
 
-func (c *Converter) checkJSON(ch *csvscan.Chunk, rows []rowRef, j int) (bad bool) {
-	r := &c.readers[j]
-	for i := range rows {
-		f := ch.Fields[rows[i].first+uint32(c.plan.Fields[j])]
-		b, null := r.text(ch.Bytes(f), f)
+func (c *Converter) checkJSON(data []byte, cells []csvscan.Field, j int) (bad bool) {
+	for i, f := range cells {
+		b, null := c.readers[j].text(data[f.Start:f.End()], f)
 		if !null && !json.Valid(b) {
 			c.fault(i, j, NotJSON)
 			bad = true

@@ -217,7 +217,11 @@ func (c *Converter) sieveFields(ch *csvscan.Chunk, rows []rowRef, r *Result) {
 		}
 		j, k := slices.Index(c.plan.Fields, field), newClassifier(&c.plan.Rules, field)
 		known := j >= 0 && c.plan.Types[j] == schema.TypeVarchar && r.raw[j].Enc == batch.Dict && !c.readers[j].sawValue
-		if known || k.passesAll(s, ch.Data, c.check.column(ch, rows, field)) {
+		if !known {
+			data, cells := c.check.column(ch, rows, field)
+			known = k.passesAll(s, data, cells)
+		}
+		if known {
 			r.plainCells[field] = sieved
 		}
 	}

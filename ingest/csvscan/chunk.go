@@ -114,6 +114,9 @@ type Chunk struct {
 	FaultDetails map[int32]FaultDetail
 	// Origin has the lines of a wide file if the records were derived from those. Both chunks have the same Data.
 	Origin *Chunk
+	// Columns has the cells instead of Data and Fields, until JoinColumns. Most chunks of a columnar file reach the
+	// encoder without anybody asking for a row.
+	Columns []Column
 }
 
 // SetFault gives the record at an index a FaultCustom.
@@ -134,16 +137,24 @@ func (c *Chunk) LineOf(r *Record) int {
 func (c *Chunk) Bytes(f Field) []byte { return c.Data[f.Start:f.End()] }
 
 // Raw returns a record's own bytes without its line end.
-func (c *Chunk) Raw(r *Record) []byte { return c.Data[r.Start:r.End] }
+func (c *Chunk) Raw(r *Record) []byte {
+	if c.IsColumnar() {
+		c.JoinColumns()
+	}
+	return c.Data[r.Start:r.End]
+}
 
 // Row returns the stored fields of a record.
 func (c *Chunk) Row(r *Record) []Field {
+	if c.IsColumnar() {
+		c.JoinColumns()
+	}
 	n := min(r.Fields, MaxFields)
 	return c.Fields[r.First : r.First+n : r.First+n]
 }
 
 func (c *Chunk) reset() {
-	c.Fields, c.Records = c.Fields[:0], c.Records[:0]
+	c.Fields, c.Records, c.Columns = c.Fields[:0], c.Records[:0], c.Columns[:0]
 	c.Blank, c.BlankBytes = 0, 0
 	c.High, c.NUL, c.Contiguous = true, true, true
 }

@@ -2,7 +2,8 @@
 //
 // A Scanner fills Chunks. A Chunk owns its bytes and holds whole records; fields are offsets into them, so nothing is
 // allocated per record and a chunk can be handed to another goroutine while the scanner fills the next. A Scanner
-// belongs to one goroutine.
+// belongs to one goroutine. The readers of other formats fill Chunks too, and that of Parquet gives each field a
+// [Column].
 //
 // The rules (following RFC 4180 where it applies):
 //   - LF, CRLF and a lone CR each end a record outside quotes. A line of no bytes is blank: counted, not a record

@@ -67,7 +67,8 @@ func (f *File) fieldFilling(column string) int {
 func (f *File) NormalizeResults(ch *csvscan.Chunk) {
 	test, unit := f.fieldFilling(f.results.Test), f.fieldFilling(f.results.Unit)
 	low, high := f.fieldFilling(f.results.RefLow), f.fieldFilling(f.results.RefHigh)
-	for i := 0; i < len(ch.Records) && max(test, unit, low) >= 0; i++ {
+	mayChange := ch.MayHave(test, isPadded) || ch.MayHave(unit, isPadded) || low >= 0 && ch.MayHave(high, isZero)
+	for i := 0; i < len(ch.Records) && mayChange; i++ {
 		row := ch.Row(&ch.Records[i])
 		if len(row) < f.Width {
 			continue
@@ -88,10 +89,18 @@ func (f *File) NormalizeResults(ch *csvscan.Chunk) {
 	}
 }
 
+func mayBePadded(text []byte) bool {
+	isPlain := func(c byte) bool { return ' ' < c && c < 0x80 }
+	return len(text) > 0 && (!isPlain(text[0]) || !isPlain(text[len(text)-1]))
+}
+
+func isPadded(text []byte) bool {
+	return mayBePadded(text) && len(bytes.TrimFunc(text, invisible)) < len(text)
+}
+
 func trimCell(ch *csvscan.Chunk, cell *csvscan.Field) {
 	text := ch.Bytes(*cell)
-	isPlain := func(c byte) bool { return ' ' < c && c < 0x80 }
-	if len(text) == 0 || isPlain(text[0]) && isPlain(text[len(text)-1]) || cell.Escaped() {
+	if !mayBePadded(text) || cell.Escaped() {
 		return
 	}
 	if trimmed := bytes.TrimFunc(text, invisible); len(trimmed) < len(text) {

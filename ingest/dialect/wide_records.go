@@ -15,6 +15,7 @@ const MaxTests = csvscan.MaxRecords / 2
 // Expand returns the records of some lines, in one or more chunks that share no memory with them. A line's length
 // counts for its first record. A line without results is blank, and a malformed one is a record without fields.
 func (w *Wide) Expand(lines *csvscan.Chunk) []csvscan.Chunk {
+	lines.JoinColumns()
 	origin, constantsAt := *lines, len(lines.Data)
 	origin.Data = make([]byte, 0, constantsAt+len(w.constants)+csvscan.Padding)
 	origin.Data = append(append(origin.Data, lines.Data...), w.constants...)

@@ -10,122 +10,135 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// columnCells has the cells of one column's page. Those of equal dictionary entries, and of equal values in adjacent
-// rows, are printed once and share their text.
-type columnCells struct {
-	text  []byte          // which the cells point into
-	cells []csvscan.Field // by row; quoted, so that only NULL is not
-
-	printed []byte
-	entries []csvscan.Field // in printed, by code; zero until the entry is printed
+// page is the current page of one column.
+type page struct {
+	values     *batch.Vector
+	dictionary dictionary
 }
 
-// beginRowGroup forgets the dictionary.
-func (c *columnCells) beginRowGroup() { c.printed, c.entries = c.printed[:0], c.entries[:0] }
+// dictionary has the cells of the entries of a column chunk's dictionary, and then that of NULL.
+type dictionary struct {
+	of       *batch.Dictionary
+	cells    *csvscan.Cells // nil if the dictionary is too large to be handed over
+	longest  int
+	isFaulty bool
+}
 
-// setCells prepares the cells of column k from its current page.
-func (s *Scanner) setCells(k int, v *batch.Vector) {
-	c := &s.cells[k]
-	c.cells = slices.Grow(c.cells[:0], v.Len)[:v.Len]
+// setPage makes v the current page of column k.
+func (s *Scanner) setPage(k int, v *batch.Vector) {
+	p := &s.pages[k]
+	if p.values = v; v.Enc != batch.Dict || v.Dict == p.dictionary.of {
+		return
+	}
+
+	entries, width := v.Dict.Values, len(s.columns)
+	p.dictionary = dictionary{of: v.Dict}
+	if entries.Len*width <= maxEntries && len(entries.Data)*width <= maxEntryBytes {
+		cells := new(csvscan.Cells)
+		longest := s.setCells(cells, k, entries, 0, entries.Len)
+		cells.Fields = append(cells.Fields, csvscan.Field{})
+		p.dictionary = dictionary{v.Dict, cells, longest, hasFaults(cells)}
+	}
+}
+
+func hasFaults(c *csvscan.Cells) bool {
+	return bytes.IndexByte(c.Text, 0) >= 0 || !batch.IsUTF8(c.Text)
+}
+
+func (p *page) isCoded() bool { return p.values.Enc == batch.Dict && p.dictionary.cells != nil }
+
+// setColumn hands over some rows of the page of column k, and reports whether a cell may be no valid text.
+func (s *Scanner) setColumn(c *csvscan.Column, k, from, to int) (isFaulty bool) {
+	p := &s.pages[k]
+	if !p.isCoded() {
+		c.Dictionary, c.Longest = nil, s.setCells(&c.Flat, k, p.values, from, to)
+		return hasFaults(&c.Flat)
+	}
+
+	d, v := &p.dictionary, p.values
+	c.Dictionary, c.Longest, c.Codes = d.cells, d.longest, append(c.Codes[:0], v.Codes[from:to]...)
+	if v.Valid != nil {
+		for i, valid := range v.Valid[from:to] {
+			if valid == 0 {
+				c.Codes[i] = int32(len(d.cells.Fields) - 1)
+			}
+		}
+	}
+	return d.isFaulty
+}
+
+// setCells gives c the cells of some values of column k, and returns the length of the longest. They are quoted, so
+// that only NULL is not.
+func (s *Scanner) setCells(c *csvscan.Cells, k int, v *batch.Vector, from, to int) (longest int) {
+	text, fields := c.Text[:0], slices.Grow(c.Fields[:0], to-from+1)[:to-from]
+	isText, isFlat := v.Type.Class() == schema.ClassBytes, v.Enc == batch.Flat
+	if isText && isFlat {
+		text = append(text, v.Data[v.Off[from]:v.Off[to]]...)
+	}
+	hasIntegers := isFlat && v.Type.Class() == schema.ClassInt64
+	for i := range fields {
+		row, start := from+i, len(text)
+		switch {
+		case v.IsNull(row):
+			fields[i] = csvscan.Field{}
+			continue
+		case isText && isFlat:
+			start = int(v.Off[row] - v.Off[from])
+			fields[i] = csvscan.NewField(start, int(v.Off[row+1]-v.Off[from]), true)
+		case isText:
+			text = append(text, v.Bytes(row)...)
+			fields[i] = csvscan.NewField(start, len(text), true)
+		case hasIntegers && i > 0 && v.I[row] == v.I[row-1] && fields[i-1].Quoted():
+			fields[i] = fields[i-1] // the results of a sample repeat its times
+			continue
+		default:
+			text = s.print(text, k, v.Value(row))
+			fields[i] = csvscan.NewField(start, len(text), true)
+		}
+		longest = max(longest, int(fields[i].End())-start)
+	}
+	c.Text, c.Fields = slices.Grow(text, csvscan.Padding), fields
+	return longest
+}
+
+// print appends a value of a column that is no text.
+func (s *Scanner) print(text []byte, k int, value schema.Value) []byte {
 	switch {
-	case v.AllNull():
-		clear(c.cells)
-		return
-	case v.Type.Class() == schema.ClassBytes:
-		c.setTexts(v)
-	case v.Enc == batch.Dict:
-		s.printEntries(k, v)
-	default:
-		s.printValues(k, v.Flatten())
-	}
-	for row := 0; v.Enc != batch.Const && row < len(v.Valid); row++ {
-		if v.Valid[row] == 0 {
-			c.cells[row] = csvscan.Field{}
-		}
-	}
-}
-
-func (c *columnCells) setTexts(v *batch.Vector) {
-	if v.Enc == batch.Const {
-		v = v.ConstAsDict()
-	}
-	if v.Enc == batch.Dict {
-		entries := v.Dict.Values
-		c.text = entries.Data
-		for row, code := range v.Codes[:v.Len] {
-			c.cells[row] = csvscan.NewField(int(entries.Off[code]), int(entries.Off[code+1]), true)
-		}
-		return
-	}
-	v = v.Flatten()
-	c.text = v.Data
-	for row := range c.cells {
-		c.cells[row] = csvscan.NewField(int(v.Off[row]), int(v.Off[row+1]), true)
-	}
-}
-
-func (s *Scanner) printEntries(k int, v *batch.Vector) {
-	c, entries := &s.cells[k], v.Dict.Values
-	if entries.Len*len(s.columns) > maxEntries {
-		s.printValues(k, v.Flatten())
-		return
-	}
-	if len(c.entries) == 0 {
-		c.printed, c.entries = c.printed[:0], append(c.entries, make([]csvscan.Field, entries.Len)...)
-	}
-	for row, code := range v.Codes[:v.Len] {
-		if !c.entries[code].Quoted() {
-			c.entries[code] = s.print(k, entries, int(code))
-		}
-		c.cells[row] = c.entries[code]
-	}
-	c.text = c.printed
-}
-
-func (s *Scanner) printValues(k int, v *batch.Vector) {
-	c := &s.cells[k]
-	c.beginRowGroup() // a chunk's later pages may do without its dictionary
-	hasIntegers := v.Type.Class() == schema.ClassInt64
-	for row := range c.cells {
-		if hasIntegers && row > 0 && v.I[row] == v.I[row-1] && !v.IsNull(row-1) {
-			c.cells[row] = c.cells[row-1]
-		} else {
-			c.cells[row] = s.print(k, v, row)
-		}
-	}
-	c.text = c.printed
-}
-
-// print prints a value of a column that is no text, and returns its cell.
-func (s *Scanner) print(k int, v *batch.Vector, row int) csvscan.Field {
-	c := &s.cells[k]
-	from := len(c.printed)
-	switch value := v.Value(row); {
-	case value.Type.Kind == schema.Timestamp && s.wallClocks && s.f.Facts()[k].WallClock && !value.Null:
-		c.printed = bytes.TrimSuffix(value.AppendText(c.printed), []byte("Z"))
+	case value.Type.Kind == schema.Timestamp && s.wallClocks && s.f.Facts()[k].WallClock:
+		return bytes.TrimSuffix(value.AppendText(text), []byte("Z"))
 	case value.Type.Kind == schema.Double && math.IsInf(value.F, 1):
-		c.printed = append(c.printed, "Inf"...)
-	default:
-		c.printed = value.AppendText(c.printed)
+		return append(text, "Inf"...)
 	}
-	return csvscan.NewField(from, len(c.printed), true)
+	return value.AppendText(text)
 }
 
-// appendRow appends the cells of the current row to a chunk.
-func (s *Scanner) appendRow(ch *csvscan.Chunk) {
-	const short = 24 // bytes, which are copied without a call
-	data := ch.Data
-	for k := range s.cells {
-		c, at := &s.cells[k], len(data)
-		cell := c.cells[s.at]
-		from, size := int(cell.Start), int(cell.End()-cell.Start)
-		if size <= short && from+short <= cap(c.text) && at+short <= cap(data) {
-			*(*[short]byte)(data[at : at+short]) = [short]byte(c.text[from : from+short])
-			data = data[:at+size]
-		} else {
-			data = append(data, c.text[from:from+size]...)
+// rowsThatFit returns how many of the pages' remaining rows make a chunk, and the bytes of their texts at most. A long
+// entry of a dictionary counts for each row that has it, since the columns may have to be joined.
+func (s *Scanner) rowsThatFit() (rows, size int) {
+	var texts []*batch.Vector
+	for k := range s.pages {
+		switch p, v := &s.pages[k], s.pages[k].values; {
+		case v.Type.Class() != schema.ClassBytes || v.AllNull():
+			continue
+		case p.isCoded():
+			size += p.dictionary.longest * (s.rows - s.at)
+		case v.Enc == batch.Flat:
+			size += int(v.Off[s.rows] - v.Off[s.at])
+		default:
+			size += maxDataBytes + 1
 		}
-		ch.Fields = append(ch.Fields, csvscan.NewField(at, at+size, cell.Quoted()))
+		texts = append(texts, s.pages[k].values)
 	}
-	ch.Data = data
+	if size <= maxDataBytes {
+		return s.rows - s.at, size
+	}
+
+	for size = 0; s.at+rows < s.rows && size < maxDataBytes; rows++ {
+		for _, v := range texts {
+			if !v.IsNull(s.at + rows) {
+				size += len(v.Bytes(s.at + rows))
+			}
+		}
+	}
+	return rows, size
 }

@@ -18,10 +18,11 @@ const (
 	// MaxPageMemory bounds the decompressed size of the current pages of all columns.
 	MaxPageMemory = 256 << 20
 
-	pageRows     = 2048      // so that a chunk fits into the L2 cache
-	maxEntries   = 1 << 20   // of the dictionaries whose texts are kept, in all columns
-	maxFields    = 128 << 10 // of a chunk
-	maxDataBytes = 1 << 20   // of a chunk; may be exceeded by one record
+	pageRows      = 2048      // so that a chunk fits into the L2 cache
+	maxEntries    = 1 << 20   // of the dictionaries that are handed over, in all columns
+	maxEntryBytes = 8 << 20   // likewise; each chunk on its way may keep those of another row group
+	maxFields     = 128 << 10 // of a chunk
+	maxDataBytes  = 1 << 20   // of a chunk; may be exceeded by one record
 )
 
 // Scanner reads the rows of a Parquet file.
@@ -31,7 +32,7 @@ type Scanner struct {
 	size    int64
 	columns []schema.Column
 	readers []segment.ChunkReader
-	cells   []columnCells
+	pages   []page
 	group   int   // current row group
 	first   int64 // row within the group at which the pages start
 	rows    int   // of the pages
@@ -73,7 +74,7 @@ func Open(ctx context.Context, r io.ReaderAt, size int64) (*Scanner, error) {
 }
 
 func (s *Scanner) rewind() {
-	s.readers, s.cells = make([]segment.ChunkReader, len(s.columns)), make([]columnCells, len(s.columns))
+	s.readers, s.pages = make([]segment.ChunkReader, len(s.columns)), make([]page, len(s.columns))
 	for i := range s.readers {
 		s.readers[i].NoStatistics, s.readers[i].NoCache, s.readers[i].NoRuns = true, true, true
 	}
@@ -138,42 +139,39 @@ func (s *Scanner) RowGroup(row int64) int64 {
 	return int64(s.f.RowGroups())
 }
 
-// Next fills c with the next rows. At the end it keeps returning io.EOF and an empty chunk.
+// Next fills c with the next rows, as columns. At the end it keeps returning io.EOF and an empty chunk.
 func (s *Scanner) Next(c *csvscan.Chunk) error {
-	c.Data, c.Fields, c.Records = c.Data[:0], c.Fields[:0], c.Records[:0]
-	c.Blank, c.BlankBytes, c.High, c.NUL = 0, 0, true, true
+	c.ResetColumns(0)
 	if s.at == s.rows {
 		if err := s.load(); err != nil {
 			return err
 		}
 	}
+	rows, size := s.rowsThatFit()
+	if size > math.MaxInt32/2 {
+		return errs.New(errs.Limit, "line-too-long", "row %d is longer than %d bytes",
+			s.row+int64(rows), math.MaxInt32/2)
+	}
 
-	// Growing by append would copy a new chunk's buffers about five times.
-	const usualCellBytes = 16
-	fields := (s.rows - s.at) * len(s.columns)
-	c.Data = slices.Grow(c.Data, min(fields*usualCellBytes, maxDataBytes+maxDataBytes/8))
-	c.Fields, c.Records = slices.Grow(c.Fields, fields), slices.Grow(c.Records, s.rows-s.at)
+	width, isFaulty := len(s.columns), false
+	c.ResetColumns(width)
+	for k := range c.Columns {
+		isFaulty = s.setColumn(&c.Columns[k], k, s.at, s.at+rows) || isFaulty
+	}
 
-	for n := s.f.RowGroupRows(s.group); s.at < s.rows && len(c.Data) < maxDataBytes; s.at++ {
-		i := s.first + int64(s.at)
-		rec := csvscan.Record{
-			Offset: s.start,
-			Line:   s.row + 1,
-			Start:  uint32(len(c.Data)),
-			First:  uint32(len(c.Fields)),
-			Fields: uint32(len(s.columns)),
-		}
-		rec.Span = prorate(s.bytes, i+1, n) - prorate(s.bytes, i, n)
-		s.appendRow(c)
-
-		if len(c.Data) > math.MaxInt32/2 {
-			return errs.New(errs.Limit, "line-too-long", "row %d is longer than %d bytes", rec.Line, math.MaxInt32/2)
-		}
-
-		rec.End = uint32(len(c.Data))
-		c.Records = append(c.Records, rec)
-		s.row++
-		s.done += rec.Span
+	n := s.f.RowGroupRows(s.group)
+	before := prorate(s.bytes, s.first+int64(s.at), n)
+	c.Records = slices.Grow(c.Records, rows)
+	for i := range rows {
+		s.at, s.row = s.at+1, s.row+1
+		after := prorate(s.bytes, s.first+int64(s.at), n)
+		c.Records = append(c.Records, csvscan.Record{
+			Offset: s.start, Line: s.row, Span: after - before, First: uint32(i * width), Fields: uint32(width),
+		})
+		s.done, before = s.done+after-before, after
+	}
+	if isFaulty { // the converter rejects such rows
+		c.JoinColumns()
 	}
 	return nil
 }
@@ -203,14 +201,14 @@ func (s *Scanner) load() error {
 		s.start, s.bytes = s.extent(s.group)
 		for k := range s.readers {
 			s.readers[k].Reset(s.f, s.group, k)
-			s.cells[k].beginRowGroup()
+			s.pages[k] = page{}
 		}
 	}
 
-	page, memory := int(s.first/int64(s.f.PageRows())), int64(0)
+	number, memory := int(s.first/int64(s.f.PageRows())), int64(0)
 	for k := range s.readers {
 		r := &s.readers[k]
-		v, err := r.Page(page)
+		v, err := r.Page(number)
 		if err != nil {
 			return damaged(err)
 		}
@@ -220,7 +218,7 @@ func (s *Scanner) load() error {
 				s.group+1, MaxPageMemory).
 				WithHint("write the file with smaller pages, or with fewer columns")
 		}
-		s.setCells(k, v)
+		s.setPage(k, v)
 	}
 	s.rows = int(min(int64(s.f.PageRows()), s.f.RowGroupRows(s.group)-s.first))
 	return nil

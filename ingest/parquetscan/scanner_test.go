@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
@@ -15,7 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/parquetscan"
 )
 
-// Each row group has other dictionaries, and that of the serial number is too long for all its texts to be kept.
+// Each row group has other dictionaries.
 func TestDictionariesGiveTheTextOfEachRow(t *testing.T) {
 	type result struct {
 		Serial int64    `parquet:"serial,dict"`
@@ -42,7 +44,14 @@ func TestDictionariesGiveTheTextOfEachRow(t *testing.T) {
 
 	s, err := parquetscan.Open(t.Context(), bytes.NewReader(file.Bytes()), int64(file.Len()))
 	for chunk := new(csvscan.Chunk); err == nil; {
-		err = s.Next(chunk)
+		if err = s.Next(chunk); err == nil && chunk.Columns[3].Dictionary == nil {
+			t.Fatal("the units are not handed over as codes")
+		}
+		for i := range chunk.Records {
+			if unit := chunk.Cell(&chunk.Records[i], 3); !strings.HasSuffix(want[i], string(unit)) {
+				t.Fatalf("got the unit %s for %s", unit, want[i])
+			}
+		}
 		for i := range chunk.Records {
 			var cells [][]byte
 			for _, field := range chunk.Row(&chunk.Records[i]) {
@@ -56,5 +65,35 @@ func TestDictionariesGiveTheTextOfEachRow(t *testing.T) {
 	}
 	if !errors.Is(err, io.EOF) || len(want) > 0 {
 		t.Errorf("%d rows are missing: %v", len(want), err)
+	}
+}
+
+// A file of a few kilobytes must not become gigabytes when its rows are joined, whether or not its dictionary is small
+// enough to be handed over.
+func TestALongEntryShortensTheChunks(t *testing.T) {
+	type result struct {
+		Note string `parquet:"note,dict"`
+		Unit string `parquet:"unit"`
+	}
+	for rows, size := range map[int]int{60: 100 << 10, 3: 5 << 20} {
+		var file bytes.Buffer
+		note := strings.Repeat("x", size)
+		results := slices.Repeat([]result{{note, "g"}}, rows)
+		err := parquet.Write(&file, results, parquet.SkipPageStatistics("note"), parquet.SkipPageBounds("note"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := parquetscan.Open(t.Context(), bytes.NewReader(file.Bytes()), int64(file.Len()))
+		for chunk := new(csvscan.Chunk); err == nil; rows -= len(chunk.Records) {
+			err = s.Next(chunk)
+			for i := range chunk.Records {
+				if got := chunk.Raw(&chunk.Records[i]); string(got) != note+"g" || len(chunk.Data) > 2<<20+size {
+					t.Fatalf("got a row of %d bytes in a chunk of %d", len(got), len(chunk.Data))
+				}
+			}
+		}
+		if !errors.Is(err, io.EOF) || rows != 0 {
+			t.Errorf("%d rows are missing: %v", rows, err)
+		}
 	}
 }

@@ -2,7 +2,6 @@ package receipt
 
 import (
 	"context"
-	"slices"
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/sink"
@@ -32,7 +31,7 @@ func (rd Reader) Measure(
 		if _, tried := files[name]; !tried {
 			files[name], _ = rd.Store.Stats(ctx, seg) // without statistics, the rows are read
 		}
-		info, sameColumns := statisticsOf(files[name], seg.ID, t)
+		info, sameColumns := files[name].Find(seg.ID, t)
 		for _, c := range info.Columns {
 			sizes[c.Column] += c.Bytes * seg.LiveRows() / max(seg.Rows, 1)
 		}
@@ -58,20 +57,6 @@ func (rd Reader) Measure(
 		}
 	}
 	return r, sizes, nil
-}
-
-// statisticsOf finds a segment in a file, which may be nil, and reports whether its columns still have their types.
-func statisticsOf(file *segment.StatsFile, id schema.ID, t *schema.Table) (_ *segment.Info, current bool) {
-	widened := func(c schema.Column) bool {
-		at := t.ColumnByID(c.ID)
-		return at >= 0 && t.Columns[at].Type != c.Type
-	}
-	for i := 0; file != nil && i < len(file.Segments); i++ {
-		if file.Segments[i].ID == id {
-			return &file.Segments[i].Info, !slices.ContainsFunc(file.Columns, widened)
-		}
-	}
-	return &segment.Info{}, false
 }
 
 // measureRows adds a segment's live rows to totals, and returns the bounds of their numbers.

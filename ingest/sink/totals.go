@@ -70,7 +70,7 @@ func (t *Totals) Track(next storage.Stream) storage.Stream {
 		}
 
 		b = copier.Batch(b)
-		t.addHashes(b)
+		t.AddBatch(b)
 		t.Profile.add(b)
 		return b, nil
 	}
@@ -81,13 +81,14 @@ func (t *Totals) Sum(next storage.Stream) storage.Stream {
 	return func(ctx context.Context) (*batch.Batch, error) {
 		b, err := next(ctx)
 		if b != nil {
-			t.addHashes(b)
+			t.AddBatch(b)
 		}
 		return b, err
 	}
 }
 
-func (t *Totals) addHashes(b *batch.Batch) {
+// AddBatch adds the hashes of a batch without a selection.
+func (t *Totals) AddBatch(b *batch.Batch) {
 	t.Rows += int64(b.Len)
 	spread.Each(len(t.Hashes), b.Len, func(i int) { // the batch may have _delivery as a further column
 		hash, nulls := segment.Hash(b.Cols[i])

@@ -337,7 +337,7 @@ func (r *pass) runNextJob(ctx context.Context, in scope) (bool, error) {
 	}
 
 	r.jobs++
-	r.rows += w.rows
+	r.rows += w.input.Rows
 	return true, nil
 }
 
@@ -382,14 +382,12 @@ func (r *pass) seal(
 		return nil, err
 	}
 
-	sealed, err := draft.Finish(ctx)
+	segments, err := w.input.Verify(ctx, cmd.ID, draft)
+	if err != nil || len(segments) == 0 {
+		return &storage.Sealed{}, err
+	}
+	sealed, err := draft.Seal(ctx)
 	if err != nil {
-		return nil, err
-	}
-	if err := w.check(sealed); err != nil || len(sealed.Segments) == 0 {
-		return sealed, err
-	}
-	if sealed, err = draft.Seal(ctx); err != nil {
 		return nil, err
 	}
 
@@ -430,10 +428,10 @@ func (r *pass) recordStats(w *rewrite, sealed *storage.Sealed, took time.Duratio
 	n.segmentsOut.Add(int64(len(sealed.Segments)))
 	n.bytesIn.Add(w.inputBytes)
 	n.bytesOut.Add(sealed.Bytes)
-	n.rows.Add(w.rows)
+	n.rows.Add(w.input.Rows)
 	n.nanos.Add(int64(took))
 	r.log.Info("compacted", "table", w.table.Name, "partition", w.table.PartitionPath(w.partition),
 		"segments_in", len(w.segments),
-		"segments_out", len(sealed.Segments), "rows", w.rows, "bytes_in", w.inputBytes, "bytes_out", sealed.Bytes,
+		"segments_out", len(sealed.Segments), "rows", w.input.Rows, "bytes_in", w.inputBytes, "bytes_out", sealed.Bytes,
 		"elapsed", took)
 }

@@ -6,13 +6,12 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/extsort"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/segment"
 )
 
 // rewrite is one job: it copies the rows of some segment groups into new segments.
@@ -26,18 +25,15 @@ type rewrite struct {
 	pause     func(context.Context) error // called before every batch
 
 	copier     extsort.Copier
-	hashes     []schema.ColumnHash // of the input, per table column
-	nulls      []int64
-	rows       int64
-	inputBytes int64 // bytes of the inputs
+	input      *sink.Totals // which the output must match
+	inputBytes int64        // bytes of the inputs
 }
 
 // newRewrite resolves groups to their segments in snap.
 func newRewrite(
 	c *Compactor, snap *catalog.Snapshot, t *schema.Table, partition []schema.Value, groups []catalog.SegmentGroup,
 ) *rewrite {
-	n := len(t.Columns)
-	w := &rewrite{c: c, table: t, partition: partition, hashes: make([]schema.ColumnHash, n), nulls: make([]int64, n)}
+	w := &rewrite{c: c, table: t, partition: partition, input: sink.NewTotals(t)}
 	key := schema.PartitionKey(partition)
 	for _, s := range groups {
 		w.inputs = append(w.inputs, s.Entry)
@@ -186,13 +182,14 @@ type sortedSource struct {
 
 func (s *sortedSource) Close() { s.sorter.Close() }
 
-// segmentSource scans the input segments in turn and checksums the rows it returns.
+// segmentSource scans the input segments in turn and adds them to the totals of the input.
 type segmentSource struct {
-	w        *rewrite
-	segments []schema.Segment
-	at       int
-	scan     scan.Scan
-	rd       scan.Reader
+	w         *rewrite
+	segments  []schema.Segment
+	at        int
+	scan      scan.Scan
+	rd        scan.Reader
+	isCounted bool // the open segment is in the input's totals
 }
 
 // Next implements source.
@@ -213,7 +210,9 @@ func (r *segmentSource) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 		if b != nil {
 			own := r.w.copier.Batch(b)
-			r.w.addChecksums(own)
+			if !r.isCounted {
+				r.w.input.AddBatch(own)
+			}
 			return own, nil
 		}
 		r.Close()
@@ -242,7 +241,7 @@ func (r *segmentSource) openNext(ctx context.Context) (more bool, err error) {
 	if r.scan, err = r.w.c.cfg.Store.Scan(ctx, req); err != nil {
 		return false, fmt.Errorf("read segment %s: %w", seg.ID, err)
 	}
-	r.rd = r.scan.Reader()
+	r.rd, r.isCounted = r.scan.Reader(), r.w.addStatistics(ctx, &seg)
 	return true, nil
 }
 
@@ -254,26 +253,17 @@ func (r *segmentSource) Close() {
 	}
 }
 
-// addChecksums adds a batch to the totals that the output must match.
-func (w *rewrite) addChecksums(b *batch.Batch) {
-	for i := range w.hashes {
-		sum, nulls := segment.Hash(b.Cols[i])
-		w.hashes[i].Add(sum)
-		w.nulls[i] += nulls
+// addStatistics adds a segment to the input without hashing its rows, if its writer's hashes cover just those that are
+// read. The comparison with the output then checks the reading too.
+func (w *rewrite) addStatistics(ctx context.Context, seg *schema.Segment) bool {
+	if seg.HasRetiredRows() {
+		return false
 	}
-	w.rows += int64(b.Len)
-}
-
-// check compares what was read with what reads back from disk.
-func (w *rewrite) check(s *storage.Sealed) error {
-	if s.Rows != w.rows {
-		return errs.New(errs.Internal, "not-conserved", "BUG: compaction read %d rows and wrote %d", w.rows, s.Rows)
+	file, _ := w.c.cfg.Store.Stats(ctx, seg) // without it, the rows are hashed
+	info, hasSameTypes := file.Find(seg.ID, w.table)
+	if hasSameTypes && info.Rows == seg.LiveRows() {
+		w.input.AddStatistics(info)
+		return true
 	}
-	for i, c := range w.table.Columns {
-		if s.Hashes[i] != w.hashes[i] || s.Nulls[i] != w.nulls[i] {
-			return errs.New(errs.Corrupt, "not-conserved",
-				"compaction of table %q: column %q does not read back as it was read", w.table.Name, c.Name)
-		}
-	}
-	return nil
+	return false
 }

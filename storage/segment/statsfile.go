@@ -237,3 +237,18 @@ func (s *Sketch) wireNibbles(w *wire.Codec) {
 		}
 	}
 }
+
+// Find returns the statistics of a segment, and reports whether its columns still have their types in a table. The file
+// may be nil.
+func (f *StatsFile) Find(id schema.ID, t *schema.Table) (_ *Info, current bool) {
+	widened := func(c schema.Column) bool {
+		at := t.ColumnByID(c.ID)
+		return at >= 0 && t.Columns[at].Type != c.Type
+	}
+	for i := 0; f != nil && i < len(f.Segments); i++ {
+		if f.Segments[i].ID == id {
+			return &f.Segments[i].Info, !slices.ContainsFunc(f.Columns, widened)
+		}
+	}
+	return &Info{}, false
+}

@@ -33,17 +33,18 @@ func newJSON(w io.Writer, fields []batch.Field) *jsonWriter {
 }
 
 func (j *jsonWriter) Batch(b *batch.Batch) error {
+	j.columns = beginBatch(j.columns, b, appendJSON)
 	return j.rows(b, func(row int) {
 		if !j.first {
 			j.buf = append(j.buf, ',')
 		}
 		j.first = false
 		j.buf = append(j.buf, '\n', '[')
-		for i, c := range b.Cols {
+		for i := range b.Cols {
 			if i > 0 {
 				j.buf = append(j.buf, ',')
 			}
-			j.buf = appendJSON(j.buf, c, row)
+			j.buf = j.columns[i].append(j.buf, row)
 		}
 		j.buf = append(j.buf, ']')
 	})
@@ -79,10 +80,11 @@ func newNDJSON(w io.Writer, fields []batch.Field) *ndjsonWriter {
 }
 
 func (n *ndjsonWriter) Batch(b *batch.Batch) error {
+	n.columns = beginBatch(n.columns, b, appendJSON)
 	return n.rows(b, func(row int) {
-		for i, c := range b.Cols {
+		for i := range b.Cols {
 			n.buf = append(n.buf, n.keys[i]...)
-			n.buf = appendJSON(n.buf, c, row)
+			n.buf = n.columns[i].append(n.buf, row)
 		}
 		n.buf = append(n.buf, '}', '\n')
 	})

@@ -30,21 +30,28 @@ func newCSV(w io.Writer, fields []batch.Field, opts Options) *csvWriter {
 	return c
 }
 
-func (c *csvWriter) Batch(b *batch.Batch) error {
-	return c.rows(b, func(row int) {
-		for i, v := range b.Cols {
+func (c *csvWriter) Batch(b *batch.Batch) error { return c.delimitedRows(b, ',', c.appendCell) }
+
+func (c *csvWriter) appendCell(dst []byte, v *batch.Vector, row int) []byte {
+	switch {
+	case v.IsNull(row):
+		return dst
+	case v.Type.Class() == schema.ClassBytes:
+		return appendQuoted(dst, v.Bytes(row), c.defuse)
+	}
+	return c.spelling.append(dst, v, row)
+}
+
+func (s *sink) delimitedRows(b *batch.Batch, delimiter byte, printCell printFunc) error {
+	s.columns = beginBatch(s.columns, b, printCell)
+	return s.rows(b, func(row int) {
+		for i := range s.columns {
 			if i > 0 {
-				c.buf = append(c.buf, ',')
+				s.buf = append(s.buf, delimiter)
 			}
-			switch {
-			case v.IsNull(row):
-			case v.Type.Class() == schema.ClassBytes:
-				c.buf = appendQuoted(c.buf, v.Bytes(row), c.defuse)
-			default:
-				c.buf = c.spelling.append(c.buf, v, row)
-			}
+			s.buf = s.columns[i].append(s.buf, row)
 		}
-		c.buf = append(c.buf, '\n')
+		s.buf = append(s.buf, '\n')
 	})
 }
 
@@ -115,17 +122,17 @@ func newTSV(w io.Writer, fields []batch.Field, opts Options) *tsvWriter {
 		if i > 0 {
 			t.buf = append(t.buf, '\t')
 		}
-		t.text([]byte(f.Name))
+		t.buf = t.appendText(t.buf, []byte(f.Name))
 	}
 	t.buf = append(t.buf, '\n')
 	return t
 }
 
-func (t *tsvWriter) text(s []byte) {
+func (t *tsvWriter) appendText(dst, s []byte) []byte {
 	if t.defuse && spreadsheet.NeedsApostrophe(s) {
-		t.buf = append(t.buf, '\'')
+		dst = append(dst, '\'')
 	}
-	t.buf = appendBackslashed(t.buf, s)
+	return appendBackslashed(dst, s)
 }
 
 func appendBackslashed(dst, s []byte) []byte {
@@ -150,23 +157,16 @@ func appendBackslashed(dst, s []byte) []byte {
 	}
 }
 
-func (t *tsvWriter) Batch(b *batch.Batch) error {
-	return t.rows(b, func(row int) {
-		for i, v := range b.Cols {
-			if i > 0 {
-				t.buf = append(t.buf, '\t')
-			}
-			switch {
-			case v.IsNull(row):
-				t.buf = append(t.buf, '\\', 'N')
-			case v.Type.Class() == schema.ClassBytes:
-				t.text(v.Bytes(row))
-			default:
-				t.buf = t.spelling.append(t.buf, v, row)
-			}
-		}
-		t.buf = append(t.buf, '\n')
-	})
+func (t *tsvWriter) Batch(b *batch.Batch) error { return t.delimitedRows(b, '\t', t.appendCell) }
+
+func (t *tsvWriter) appendCell(dst []byte, v *batch.Vector, row int) []byte {
+	switch {
+	case v.IsNull(row):
+		return append(dst, '\\', 'N')
+	case v.Type.Class() == schema.ClassBytes:
+		return t.appendText(dst, v.Bytes(row))
+	}
+	return t.spelling.append(dst, v, row)
 }
 
 func (t *tsvWriter) Finish(Footer) error { return t.flush() }

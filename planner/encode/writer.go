@@ -158,8 +158,9 @@ const flushBytes = 64 << 10
 
 // sink buffers appended text.
 type sink struct {
-	w   io.Writer
-	buf []byte
+	w       io.Writer
+	buf     []byte
+	columns []printedColumn // of the current batch
 }
 
 func (s *sink) full() bool { return len(s.buf) >= flushBytes }

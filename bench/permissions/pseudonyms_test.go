@@ -51,6 +51,11 @@ func TestShortcutsKeepProtectedAnswers(t *testing.T) {
 				"SELECT n % 3, COUNT(DISTINCT patient) FROM r WHERE n NOT IN (5, 52, 9001) GROUP BY 1",
 				"SELECT patient, COUNT(*) FROM r GROUP BY 1 ORDER BY 2 DESC LIMIT 9",
 				"SELECT DISTINCT patient FROM r LIMIT 5",
+				"SELECT patient FROM r WHERE n < 900 INTERSECT SELECT patient FROM r WHERE n > 9000 ORDER BY 1",
+				"SELECT COUNT(DISTINCT p) FROM (SELECT patient AS p FROM r WHERE n < 50 UNION ALL SELECT '" +
+					some[0] + "' UNION ALL SELECT _subject FROM r WHERE n > 9000) u",
+				"SELECT _subject, COUNT(*) FROM r, generate_series(1, n % 3) g WHERE n < 30 GROUP BY 1",
+				"SELECT MAX(patient) FROM (SELECT patient FROM r ORDER BY n DESC, _source LIMIT 7) latest",
 				"SELECT patient, SUM(n) FROM r WHERE n < 9 GROUP BY 1 WITH ROLLUP",
 				"SELECT SUM(n) FROM r WHERE patient = '" + some[round] + "'",
 				"SELECT SUM(n) FROM r WHERE patient IN ('" + some[0] + "', '" + some[1] + "')",

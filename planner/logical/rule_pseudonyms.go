@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/planner/tablefunc"
 	"github.com/assaydb/assay/storage/expr"
 )
 
@@ -39,8 +40,14 @@ func hashLate(n Node, reordered bool) unhashed {
 		return hashAboveWindow(n, reordered)
 	case *Join:
 		return hashAboveJoin(n, reordered)
+	case *Union:
+		return hashAboveUnion(n, reordered)
+	case *Generate:
+		return hashAboveGenerate(n, reordered)
 	case *Sort:
-		reordered = reordered || n.Ties == 0
+		in := hashLate(n.Input, reordered || n.Ties == 0).hash(func(column int) bool { return sortsBy(n.Keys, column) })
+		out := unhashed{&Sort{in.Node, n.Keys, n.Count, n.Offset, n.Ties}, in.secrets}
+		return out.hash(func(int) bool { return !reordered })
 	}
 	return unhashed{Node: MapInputs(n, func(in Node) Node { return hashLate(in, reordered).hashed() })}
 }
@@ -129,6 +136,35 @@ func (u unhashed) hash(needed func(column int) bool) unhashed {
 }
 
 func (u unhashed) hashed() Node { return u.hash(func(int) bool { return true }).Node }
+
+// hashAboveUnion leaves the texts in a column for which all branches have the same secret.
+func hashAboveUnion(n *Union, reordered bool) unhashed {
+	branches := make([]unhashed, len(n.Branches))
+	for i, branch := range n.Branches {
+		branches[i] = hashLate(branch, reordered)
+	}
+	common := maps.Clone(branches[0].secrets)
+	maps.DeleteFunc(common, func(column int, secret expr.Expr) bool {
+		return slices.ContainsFunc(branches, func(b unhashed) bool {
+			return b.secrets[column] == nil || !expr.Equal(b.secrets[column], secret)
+		})
+	})
+
+	out := &Union{}
+	for _, b := range branches {
+		out.Branches = append(out.Branches, b.hash(func(column int) bool { return common[column] == nil }).Node)
+	}
+	return unhashed{out, common}
+}
+
+func hashAboveGenerate(n *Generate, reordered bool) unhashed {
+	in := hashLate(n.Input, reordered).hash(func(column int) bool { return column < tablefunc.Arity(n.Calls) })
+	out := unhashed{n.WithInput(in.Node), map[int]expr.Expr{}}
+	for column, secret := range in.secrets {
+		out.secrets[column+n.Shift()] = secret
+	}
+	return out
+}
 
 func hashAboveGroups(n *Aggregate, reordered bool) unhashed {
 	in := hashLate(n.Input, reordered || len(n.Keys) == 0)

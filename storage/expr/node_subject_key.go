@@ -54,31 +54,40 @@ func (n *subjectKeyNode) prefixed(rows []int32) *batch.Vector {
 		rows = kernel.FirstRows(v.Len)
 	}
 
-	in, out := bindCell(v), n.buf.reset(n.typ, v.Len)
+	out, texts := n.buf.reset(n.typ, v.Len), v
+	if v.Enc == batch.Dict {
+		texts = v.Dict.Values
+	}
 	off, data := resize(out.Off, v.Len+1), out.Data
 	var prefix [16]byte // n.text, if it fits
-	source, done := -2, int32(0)
+	source, done, varies := -2, int32(0), n.vecs[1].Enc != batch.Const
 	for _, row := range rows {
 		for ; done <= row; done++ {
 			off[done] = uint32(len(data))
 		}
-		if !sources.move(int(row)) {
-			sources.k = -1
-		}
-		if sources.k != source {
-			source, n.text = sources.k, append(n.text[:0], '/')
-			if source >= 0 {
-				n.text = subject.AppendKey(n.text[:0], sources.textAt(row), nil)
+		if varies || source == -2 {
+			if !sources.move(int(row)) {
+				sources.k = -1
 			}
-			copy(prefix[:], n.text)
+			if sources.k != source {
+				source, n.text = sources.k, append(n.text[:0], '/')
+				if source >= 0 {
+					n.text = subject.AppendKey(n.text[:0], sources.textAt(row), nil)
+				}
+				copy(prefix[:], n.text)
+			}
 		}
 
-		identifier, at := in.textAt(row), len(data)
+		k := row
+		if texts != v {
+			k = v.Codes[row]
+		}
+		identifier, at := texts.Data[texts.Off[k]:texts.Off[k+1]], len(data)
 		if !subject.IsPlain(identifier) {
 			identifier = subject.Canonical(identifier)
 		}
 		switch {
-		case len(identifier) == 0 || in.null(int(row)):
+		case len(identifier) == 0 || v.Valid != nil && v.Valid[row] == 0:
 			n.buf.setNull(out, int(row))
 		case len(n.text) <= 16 && len(identifier) <= 16 && cap(identifier) >= 16 && cap(data)-at >= 32:
 			// Two moves of a fixed size need no call. What they write too much is cut off.

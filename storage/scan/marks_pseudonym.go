@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/zeebo/xxh3"
@@ -14,7 +15,8 @@ import (
 // the search for any patient.
 type pseudonymTest struct {
 	hash   *expr.Call
-	wanted []int32 // fingerprints, ascending
+	wanted []int32  // fingerprints, ascending
+	filter []uint64 // a bit for the low bits of each, which spares most rows the search
 }
 
 func asPseudonymTest(e expr.Expr) markedTest {
@@ -42,6 +44,10 @@ func newPseudonymTest(operand expr.Expr, constants ...schema.Value) markedTest {
 		t.wanted = append(t.wanted, int32(xxh3.HashString(c.S)))
 	}
 	slices.Sort(t.wanted)
+	t.filter = make([]uint64, 1<<bits.Len(uint(len(constants))))
+	for _, mark := range t.wanted {
+		t.filter[int(mark>>6)&(len(t.filter)-1)] |= 1 << (mark & 63)
+	}
 	return t
 }
 
@@ -62,7 +68,11 @@ func (t pseudonymTest) narrow(dst, rows, marks []int32) ([]int32, bool) {
 		return dst, true
 	}
 	for _, row := range rows {
-		if _, found := slices.BinarySearch(t.wanted, marks[row]); found {
+		mark := marks[row]
+		if t.filter[int(mark>>6)&(len(t.filter)-1)]>>(mark&63)&1 == 0 {
+			continue
+		}
+		if _, found := slices.BinarySearch(t.wanted, mark); found {
 			dst = append(dst, row)
 		}
 	}

@@ -100,6 +100,7 @@ func (h hospitals) compare(ctx context.Context, sql string) bool {
 // aboutPatients need no exchange but the last.
 var aboutPatients = []string{
 	"SELECT _subject, COUNT(*), AVG(v), MEDIAN(n) FROM labs GROUP BY 1",
+	"SELECT _subject, MAX(IF(v = 1, n, NULL)), SUM(IF(v = 2, n, NULL)), AVG(IF(v > 2, n, NULL)) FROM labs GROUP BY 1",
 	"SELECT _subject, COUNT(*) FROM labs GROUP BY 1 ORDER BY 2 DESC LIMIT 5 OFFSET 1",
 	"SELECT COUNT(*), MAX(c) FROM (SELECT COUNT(*) c FROM labs GROUP BY _source, patient) x",
 	"SELECT COUNT(*) FROM (SELECT DISTINCT _subject FROM labs) x",

@@ -68,12 +68,19 @@ func TestResultsOfPanels(t *testing.T) {
 		t.Error("no runs were logged")
 	}
 
-	// So does folding the sparse rows of a pivot, and counting equal rows before their fractions are computed.
+	// So does keeping the rows of a pivot narrow, and counting equal rows before their fractions are computed.
 	const pivot = "MAX(IF(qty < 25, price, NULL)), SUM(IF(qty > 80, x, NULL)), COUNT(IF(qty % 5 = 0, note, NULL)), " +
-		"MIN(IF(qty = 50, note, NULL)), AVG(IF(qty < 25, price * qty, NULL)) FROM t "
+		"MIN(IF(qty = 50, note, NULL)), AVG(IF(qty < 25, price * qty, NULL)), MEDIAN(IF(qty > 30, price, NULL)), " +
+		"COUNT(DISTINCT IF(qty > 80, note, NULL)), SUM(IF(qty = 11, price, NULL)), " +
+		"MAX(IF(x > 9000, price, NULL)) FROM t "
+	var wide strings.Builder // more conditions than a word has bits, and a value that overflows in all other rows
+	for qty := 10; qty < 80; qty++ {
+		fmt.Fprintf(&wide, ", MIN(IF(qty = %d AND ward < 9, 9223372036854775728 + qty, NULL))", qty)
+	}
 	const means = " FROM t JOIN (SELECT ward, AVG(qty) AS m FROM t GROUP BY ward) w USING (ward) "
 	for way, queries := range map[string][]string{
-		"sparse rows of a group": {
+		"among conditional calls": {
+			"SELECT ward, " + pivot + "GROUP BY 1", "SELECT id % 700" + wide.String() + " FROM t GROUP BY 1",
 			"SELECT ord, " + pivot + "GROUP BY 1", "SELECT mrn, ward, " + pivot + "WHERE qty <> 30 GROUP BY 1, 2",
 		},
 		"fractions once": {
@@ -83,7 +90,7 @@ func TestResultsOfPanels(t *testing.T) {
 	} {
 		before := wayNamed(way).Hits()
 		for _, sql := range queries {
-			same(sql, "SET STATEMENT assay_disable = 'runs, eager' FOR "+sql)
+			same(sql, "SET STATEMENT assay_disable = 'pivots, eager' FOR "+sql)
 		}
 		if wayNamed(way).Hits() == before {
 			t.Errorf("no query took the way %q", way)

@@ -21,6 +21,8 @@ type AggregateCall struct {
 	Args   []int // input ordinals; for Final the state columns follow from the position
 	Filter int   // input ordinal of a BOOLEAN that admits rows, -1 for none
 	Name   string
+	// FilterBit chooses the bit of a Filter that is a BIGINT. A node sets it for itself, so it is not encoded.
+	FilterBit int
 	// Disjoint marks a COUNT(DISTINCT) whose values occur in no other task. Partial then emits its result, which is the
 	// state of a plain COUNT. The states of the other calls must not be accum.Divisible.
 	Disjoint bool

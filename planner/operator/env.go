@@ -64,6 +64,7 @@ type Debug struct {
 	KeepRareGroups  bool `disable:"rare_groups"` // build groups with too few rows for a HAVING or LIMIT
 	NoFirstGroups   bool `disable:"top_n"`       // aggregate the rows of groups beyond a limit on their keys
 	NoClusters      bool `disable:"clustering"`  // do not order a batch by group before aggregating it
+	NoPivots        bool `disable:"pivots"`      // compute a column for each conditional aggregate
 	KeepRepeats     bool `disable:"runs"`        // hash every key, even if it equals the one before
 	SpillAlways     bool // spill after every few batches
 	BatchRows       int  // rows per output batch; 0 means batch.MaxRows

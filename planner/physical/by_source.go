@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // A group, window or join whose key determines the source needs no exchange if each task of its stage scans whole
@@ -131,11 +132,49 @@ func (b *builder) groupBySource(agg *fragment.Aggregate, p subplan, groups int64
 		if in := b.colocate(p, agg.Keys, maxAsideShare); in != nil {
 			waySourceGroups.Hit()
 			b.allowPreAggregation(agg)
-			agg.Input = in
+			agg.Input = casesAboveSetAside(in, agg.Keys)
 			return subplan{node: agg, distributed: true, rows: groups}, true
 		}
 	}
 	return b.countBySource(agg, groups)
+}
+
+// casesAboveSetAside computes the conditional arguments of a pivot right below their aggregation, which then needs no
+// column for each.
+func casesAboveSetAside(n fragment.Node, keys []int) fragment.Node {
+	aside, ok := n.(*fragment.SetAside)
+	if !ok {
+		return n
+	}
+	p, ok := aside.Input.(*fragment.Project)
+	if !ok {
+		return n
+	}
+
+	below := &fragment.Project{Input: p.Input, Exprs: slices.Clone(p.Exprs), Names: p.Names}
+	above := &fragment.Project{Input: &fragment.SetAside{Input: below, Key: aside.Key}, Names: p.Names}
+	inputs, passed, cases := p.Input.Fields(), map[int]int{}, 0
+	pass := func(c int) int {
+		if _, known := passed[c]; !known {
+			passed[c] = len(below.Exprs)
+			below.Exprs = append(below.Exprs, &expr.Column{Index: c, Name: inputs[c].Name, Typ: inputs[c].Type})
+			below.Names = append(slices.Clip(below.Names), inputs[c].Name)
+		}
+		return passed[c]
+	}
+	for i, e := range p.Exprs {
+		if _, isCase := e.(*expr.Case); !isCase || slices.Contains(keys, i) {
+			above.Exprs = append(above.Exprs, &expr.Column{Index: i, Name: p.Names[i], Typ: e.Type()})
+			continue
+		}
+		cases++
+		above.Exprs = append(above.Exprs, expr.Remap(e, pass))
+		below.Exprs[i] = &expr.Literal{Value: schema.NullValue(e.Type())}
+	}
+	if cases <= len(passed) {
+		return n
+	}
+	return above
 }
 
 func (b *builder) isJustSource(in fragment.Node, columns []int) bool {

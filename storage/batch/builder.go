@@ -52,15 +52,19 @@ func (b *Builder) markValid(n int) {
 	}
 }
 
-// Null appends a NULL.
-func (b *Builder) Null() {
+// beginNulls gives the rows so far their validity, with as much room as the payloads have.
+func (b *Builder) beginNulls() {
 	if b.v.Valid == nil {
-		b.v.Valid = make([]byte, b.v.Len, b.v.Len+64)
+		b.v.Valid = make([]byte, b.v.Len, max(b.v.Len+1, cap(b.v.I), cap(b.v.W), cap(b.v.F), cap(b.v.Off)))
 		for i := range b.v.Valid {
 			b.v.Valid[i] = 1
 		}
 	}
+}
 
+// Null appends a NULL.
+func (b *Builder) Null() {
+	b.beginNulls()
 	b.v.Valid = append(b.v.Valid, 0)
 	b.v.Len++
 	switch b.class {
@@ -77,6 +81,20 @@ func (b *Builder) Null() {
 
 // Int64 appends a ClassInt64 payload.
 func (b *Builder) Int64(x int64) { b.v.I = append(b.v.I, x); b.markValid(1) }
+
+// Int64s appends a row for each listed element of valid, and returns their payloads for the caller to fill.
+func (b *Builder) Int64s(valid []byte, listed []int32) []int64 {
+	from, n := b.v.Len, len(listed)
+	b.v.I = slices.Grow(b.v.I, n)[:from+n]
+	if b.v.Valid == nil && !slices.ContainsFunc(listed, func(i int32) bool { return valid[i] == 0 }) {
+		b.v.Len += n
+		return b.v.I[from:]
+	}
+	b.beginNulls()
+	b.v.Valid, b.v.Len = slices.Grow(b.v.Valid, n)[:from+n], from+n
+	Take(b.v.Valid[from:], valid, listed)
+	return b.v.I[from:]
+}
 
 // Int128 appends a ClassInt128 payload.
 func (b *Builder) Int128(x decimal.Int128) { b.v.W = append(b.v.W, x); b.markValid(1) }

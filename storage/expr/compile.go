@@ -204,6 +204,9 @@ func compileNode(e Expr, env *Env) (node, error) {
 		if fractionOp(x) != "" {
 			return compileFractions(x, env)
 		}
+		if x.Name == conditionBitsName {
+			return compileConditionBits(x, env)
+		}
 	case *Case, *Logic:
 		if n, err := compileShared(e, env); n != nil || err != nil {
 			return n, err

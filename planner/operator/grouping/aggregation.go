@@ -95,9 +95,6 @@ func (a *aggregation) drain(ctx context.Context, i, maxRows int) error {
 			return err
 		}
 		a.sinks[i] = &sink{table: t, shared: &a.logs}
-		if a.agg.skipsNulls() && !a.agg.rt.Env.Debug.KeepRepeats {
-			a.sinks[i].pivot = &pivotFolder{}
-		}
 		if n := a.agg; len(n.firstKeys) > 0 {
 			limit := n.newLimit(n.firstKeys, n.demand.top.rows)
 			a.sinks[i].first = &firstGroups{limit: limit, checked: make([]*batch.Dictionary, len(n.specs))}

@@ -31,7 +31,7 @@ func (t *aggTable) shouldCluster(b *batch.Batch) bool {
 	if calls < minClusterCalls || t.keys.Len() > maxClusterGroups || t.merge || t.agg.rt.Env.Debug.NoClusters {
 		return false
 	}
-	return b.NumSelected() >= minGroupRun*t.keys.Len() && repeatsOften(t.gids) && !t.isPivot(b) &&
+	return b.NumSelected() >= minGroupRun*t.keys.Len() && repeatsOften(t.gids) && !t.agg.hasFilters &&
 		!slices.ContainsFunc(t.agg.arguments, func(c int) bool { return b.Cols[c].Enc == batch.Runs })
 }
 

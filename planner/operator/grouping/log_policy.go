@@ -1,13 +1,11 @@
 package grouping
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"slices"
 
 	"github.com/assaydb/assay/planner/operator/groupkey"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -29,20 +27,20 @@ const (
 	minPredictGroups = 1 << 12
 	// minLogRows is the scan size below which a log does not pay.
 	minLogRows = 1 << 17
-	// pivotArguments is the number of mostly NULL arguments from which it does not either.
-	pivotArguments = 5
+	// wideArguments is the number of arguments from which a row is dear to copy.
+	wideArguments = 8
 )
 
 // shouldLog reports whether there are, or will be, enough groups for logging to beat direct aggregation. Groups created
 // before logging starts must be moved at the end, so starting early pays.
-func (t *aggTable) shouldLog(b *batch.Batch) bool {
+func (t *aggTable) shouldLog() bool {
 	a := t.agg
 	switch debug := &a.rt.Env.Debug; {
 	case t.keys == nil || debug.NoRowLogs:
 		return false
 	case debug.LogGroups > 0:
 		return t.groups >= debug.LogGroups
-	case t.inRuns || t.groups < minPredictGroups || t.isPivot(b) || t.logsDearly():
+	case t.inRuns || t.groups < minPredictGroups || t.logsDearly():
 		return false
 	}
 
@@ -63,28 +61,13 @@ func (t *aggTable) shouldLog(b *batch.Batch) bool {
 func (t *aggTable) logsDearly() bool {
 	const maxNewGroupsPerRun = 0.6
 	recurs := t.rowsPerLookup >= minRowsPerLookup && t.growth.share*float64(t.rowsPerLookup) < maxNewGroupsPerRun
-	return (recurs || slices.Contains(t.agg.keyTypes, schema.TypeBinary)) &&
+	return (recurs || len(t.agg.arguments) >= wideArguments || slices.Contains(t.agg.keyTypes, schema.TypeBinary)) &&
 		t.memBytes() < maxUnloggedBytes && !slices.ContainsFunc(t.states, isDivisible)
 }
 
 // hasManyGroups reports whether a lookup may cost more than comparing a key with the one before it.
 func (t *aggTable) hasManyGroups() bool {
 	return t.keys != nil && t.groups >= cmp.Or(t.agg.rt.Env.Debug.LogGroups/2, minPredictGroups/4)
-}
-
-// isPivot reports whether many arguments are mostly NULL, as in MAX(CASE WHEN code = 'HB' THEN value END), ... A log,
-// or ordering by group, copies them all for every row, whereas the states skip NULLs.
-func (t *aggTable) isPivot(b *batch.Batch) bool {
-	if len(t.agg.arguments) < pivotArguments {
-		return false
-	}
-	sparse := 0
-	for _, c := range t.agg.arguments {
-		if v := b.Cols[c]; v.Valid != nil && 4*bytes.Count(v.Valid, []byte{1}) < len(v.Valid) {
-			sparse++
-		}
-	}
-	return sparse >= pivotArguments
 }
 
 func (t *aggTable) maxDirectGroups() int64 {

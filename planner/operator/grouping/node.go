@@ -17,17 +17,18 @@ import (
 
 // aggNode is a validated Aggregate node and the resources that all of its tables share.
 type aggNode struct {
-	rt        *operator.Runtime
-	node      *fragment.Aggregate
-	in        *operator.Pipe
-	keyTypes  []schema.Type
-	keys      *groupkey.Keys
-	arguments []int         // the input ordinals that the calls read, each once
-	fields    []batch.Field // of the output
-	inputs    []callInput
-	specs     []aggregate.Spec
-	stats     *operator.Counters
-	demand    *Demand // nil: materialize every group
+	rt         *operator.Runtime
+	node       *fragment.Aggregate
+	in         *operator.Pipe
+	keyTypes   []schema.Type
+	keys       *groupkey.Keys
+	arguments  []int         // the input ordinals that the calls read, each once
+	fields     []batch.Field // of the output
+	inputs     []callInput
+	hasFilters bool // some call has one
+	specs      []aggregate.Spec
+	stats      *operator.Counters
+	demand     *Demand // nil: materialize every group
 
 	firstKeys  []operator.OrderKey // by which firstGroups drops rows
 	newLimit   NewLimit
@@ -44,6 +45,7 @@ type aggNode struct {
 type callInput struct {
 	args   []int
 	filter int
+	bit    int // of the filter
 }
 
 var aggregateNames = [...]string{
@@ -79,7 +81,7 @@ func (a *aggNode) resolve(columns int) error {
 	next := len(a.node.Keys)
 	for _, c := range a.node.Calls {
 		a.specs = append(a.specs, c.Spec)
-		in := callInput{args: c.Args, filter: c.Filter}
+		in := callInput{args: c.Args, filter: c.Filter, bit: c.FilterBit}
 		types, err := aggregate.StateTypes(c.Spec)
 		if err != nil {
 			return err
@@ -104,7 +106,7 @@ func (a *aggNode) resolve(columns int) error {
 		if in.filter >= columns {
 			return operator.ColumnError("an aggregate's filter", in.filter, columns)
 		}
-		a.inputs = append(a.inputs, in)
+		a.inputs, a.hasFilters = append(a.inputs, in), a.hasFilters || in.filter >= 0
 		for _, c := range append([]int{in.filter}, in.args...) {
 			if c >= 0 && !slices.Contains(a.arguments, c) {
 				a.arguments = append(a.arguments, c)

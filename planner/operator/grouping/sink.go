@@ -15,7 +15,6 @@ type sink struct {
 	table  *aggTable
 	shared *logTargets
 	first  *firstGroups // set if a limit on the keys applies
-	pivot  *pivotFolder // set if the aggregates allow it
 	log    *rowLog      // set once there are many groups
 	dense  *rowLog      // set once there are many groups with dense numeric keys
 }
@@ -35,10 +34,6 @@ func (s *sink) consume(b *batch.Batch) error {
 	b, err := s.first.apply(t.agg, b)
 	if b == nil || err != nil {
 		return err
-	}
-
-	if s.pivot != nil && (t.hasManyGroups() || s.log != nil || s.dense != nil) {
-		b = s.pivot.fold(t.agg, b)
 	}
 
 	weighted := t.weights(b) != nil // pre-aggregated rows are never logged
@@ -61,7 +56,7 @@ func (s *sink) consume(b *batch.Batch) error {
 	if err := s.first.tighten(t); err != nil {
 		return err
 	}
-	if !s.first.keepsSmall(t) && t.shouldLog(b) {
+	if !s.first.keepsSmall(t) && t.shouldLog() {
 		s.startLog(b)
 	}
 	return nil

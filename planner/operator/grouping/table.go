@@ -27,19 +27,18 @@ type aggTable struct {
 	stateGroups int
 	growth      growth // by the rows aggregated without a log
 
-	frameBuf       *spill.Buffer
-	reserved       int64 // bytes reserved from the grant
-	logBytes       int64 // size of the owning sink's logs, which share the reservation
-	gids           []int32
-	runs           []accum.Run
-	sorter         accum.GroupSorter
-	keyRuns        groupkey.Runs
-	inRuns         bool // the last batch had runs of equal keys, which are cheaper to aggregate than to log
-	repeats        accum.RepeatFilter
-	rowsPerLookup  int // in the last batch
-	keyCols        []*batch.Vector
-	argCols        []*batch.Vector
-	sel, selGroups []int32
+	frameBuf      *spill.Buffer
+	reserved      int64 // bytes reserved from the grant
+	logBytes      int64 // size of the owning sink's logs, which share the reservation
+	gids          []int32
+	runs          []accum.Run
+	sorter        accum.GroupSorter
+	keyRuns       groupkey.Runs
+	inRuns        bool // the last batch had runs of equal keys, which are cheaper to aggregate than to log
+	repeats       accum.RepeatFilter
+	rowsPerLookup int // in the last batch
+	keyCols       []*batch.Vector
+	argCols       []*batch.Vector
 }
 
 func (a *aggNode) newTable() (*aggTable, error) {

@@ -133,8 +133,20 @@ func (t *aggTable) updateStates(b *batch.Batch, rows accum.Rows) error {
 	if t.keys != nil {
 		t.growTo(t.keys.Len())
 	}
+	var filtered *filteredRows
+	if t.agg.hasFilters {
+		filtered = filteredRowsPool.Get().(*filteredRows)
+		filtered.column = -1
+		defer filteredRowsPool.Put(filtered)
+	}
 	for i, st := range t.states {
-		if err := t.updateCall(i, st, b, rows); err != nil {
+		own := rows
+		if in := t.inputs[i]; in.filter >= 0 {
+			if own = filtered.admitted(&rows, b, in); own.Len == 0 {
+				continue
+			}
+		}
+		if err := t.updateCall(i, st, b, own); err != nil {
 			return err
 		}
 	}
@@ -142,14 +154,7 @@ func (t *aggTable) updateStates(b *batch.Batch, rows accum.Rows) error {
 }
 
 func (t *aggTable) updateCall(i int, st accum.State, b *batch.Batch, rows accum.Rows) error {
-	in := t.inputs[i]
-	t.argCols = selectColumns(t.argCols, b, in.args)
-	if in.filter >= 0 {
-		rows = t.applyFilter(&rows, b.Cols[in.filter])
-		if rows.Len == 0 {
-			return nil
-		}
-	}
+	t.argCols = selectColumns(t.argCols, b, t.inputs[i].args)
 	if t.merge {
 		return st.Merge(&rows, t.argCols)
 	}
@@ -172,26 +177,4 @@ func (t *aggTable) weights(b *batch.Batch) []int64 {
 		return nil
 	}
 	return v.Flatten().I
-}
-
-// applyFilter returns the rows for which the call's FILTER condition is true.
-func (t *aggTable) applyFilter(all *accum.Rows, cond *batch.Vector) accum.Rows {
-	t.sel, t.selGroups = t.sel[:0], t.selGroups[:0]
-	run := 0
-	for k := range all.Len {
-		row := all.Row(k)
-		if cond.IsNull(row) || cond.Int64(row) == 0 {
-			continue
-		}
-		t.sel = append(t.sel, int32(row))
-		if t.keys != nil {
-			t.selGroups = append(t.selGroups, all.Group(k, &run))
-		}
-	}
-
-	r := accum.Rows{Len: len(t.sel), Sel: t.sel}
-	if t.keys != nil {
-		r.Groups = t.selGroups
-	}
-	return r
 }

@@ -12,7 +12,7 @@ var (
 	wayHashLog           = ways.Taken("row log: by hash")
 	wayHashLogLate       = ways.EnteredLate("row log: by hash")
 	wayHashLogSpilled    = ways.Merged("row log: by hash", "spill")
-	wayPivotFolded       = ways.Taken("aggregation: sparse rows of a group folded")
+	wayFilteredCalls     = ways.Taken("aggregation: rows divided among conditional calls")
 	wayKeyRepeats        = ways.Taken("aggregation: one lookup for adjacent equal keys")
 	wayLogWithWeights    = ways.Merged("row log: either", "weighted rows")
 	wayDenseLog          = ways.Taken("row log: by number")

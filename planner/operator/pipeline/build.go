@@ -72,12 +72,16 @@ func buildUnary[N fragment.Node](
 }
 
 func (b *builder) buildAggregate(n *fragment.Aggregate) (*operator.Pipe, error) {
+	demand := b.demands[n]
+	if !b.rt.Env.Debug.NoPivots {
+		n = narrowPivot(n)
+	}
 	b.scans.pushNumbered(n)
 	in, err := b.build(n.Input)
 	if err != nil {
 		return nil, err
 	}
-	return grouping.New(b.rt, n, in, b.demands[n], sorting.NewKeyLimit)
+	return grouping.New(b.rt, n, in, demand, sorting.NewKeyLimit)
 }
 
 func (b *builder) buildWindow(n *fragment.Window) (*operator.Pipe, error) {

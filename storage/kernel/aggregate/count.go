@@ -2,23 +2,25 @@ package aggregate
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // count implements COUNT(*) and COUNT(x, ...), which counts the rows without a NULL argument.
 type count struct {
-	n      []int64
-	valid  []byte // scratch
-	states accum.Loader[int64]
+	n             []int64
+	valid, ofRuns []byte // scratch
+	states        accum.Loader[int64]
 }
 
 func newCount(Spec) (accum.State, []schema.Type) { return &count{}, []schema.Type{schema.TypeInt64} }
 
 func (c *count) Grow(n int)   { c.n = accum.Grow(c.n, n) }
-func (c *count) Bytes() int64 { return int64(8*cap(c.n)+cap(c.valid)) + c.states.Bytes() }
+func (c *count) Bytes() int64 { return int64(8*cap(c.n)+cap(c.valid)+cap(c.ofRuns)) + c.states.Bytes() }
 
 func (c *count) Update(r *accum.Rows, args []*batch.Vector) error {
 	for _, v := range args {
@@ -49,6 +51,19 @@ func (c *count) Update(r *accum.Rows, args []*batch.Vector) error {
 func (c *count) updateNullable(r *accum.Rows, args []*batch.Vector) {
 	if len(args) == 1 && (args[0].Enc == batch.Flat || args[0].Enc == batch.Dict) {
 		c.addValidity(r, args[0].Valid)
+		return
+	}
+	if v := args[0]; len(args) == 1 && v.Enc == batch.Runs {
+		c.ofRuns = accum.Resize(c.ofRuns, v.Len)
+		from := int32(0)
+		for run, end := range v.Ends {
+			kernel.Fill(c.ofRuns[from:end], v.Valid[run])
+			from = end
+		}
+		c.addValidity(r, c.ofRuns)
+		return
+	}
+	if slices.ContainsFunc(args, (*batch.Vector).AllNull) {
 		return
 	}
 	r.Each(nil, func(row int, g int32) {

@@ -201,14 +201,18 @@ func (e *minMax) Result(out *batch.Builder, groups []int32) error {
 
 func (e *minMax) emit(out *batch.Builder, groups []int32) {
 	mask := e.mask()
+	if !e.float {
+		values := out.Int64s(e.seen, groups)
+		for i, g := range groups {
+			values[i] = e.best[g] ^ mask
+		}
+		return
+	}
 	for _, g := range groups {
-		switch x := e.best[g] ^ mask; {
-		case e.seen[g] == 0:
+		if e.seen[g] == 0 {
 			out.Null()
-		case e.float:
-			out.Float64(accum.FloatFromKey(x))
-		default:
-			out.Int64(x)
+		} else {
+			out.Float64(accum.FloatFromKey(e.best[g] ^ mask))
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package accum
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/ways"
 )
@@ -36,9 +38,12 @@ func (f *CodeFilter) Unseen(r *Rows, v *batch.Vector, groups int) *Rows {
 	sel := Resize(f.out.Sel, r.Len)
 	groupOf := Resize(f.out.Groups, r.Len)
 	seen := f.seen
-	n, run := 0, 0
-	for k := range r.Len {
+	n, run, codeEnds := 0, 0, v.CodeRuns()
+	for k := 0; k < r.Len; k++ {
 		g, row := r.Group(k, &run), r.Row(k)
+		if codeEnds != nil && r.Groups == nil { // the rows up to the end of both runs have this pair too
+			k = r.lastWith(k, run, codeEnds)
+		}
 		pair := uint(int(g)*entries + int(v.Codes[row]))
 		if seen[pair/64]>>(pair%64)&1 == 0 && (v.Valid == nil || v.Valid[row] != 0) {
 			seen[pair/64] |= 1 << (pair % 64)
@@ -48,4 +53,18 @@ func (f *CodeFilter) Unseen(r *Rows, v *batch.Vector, groups int) *Rows {
 	}
 	f.out = Rows{Len: n, Sel: sel[:n], Groups: groupOf[:n]}
 	return &f.out
+}
+
+// lastWith returns the last input row that shares both the group's run and the code's run with row k.
+func (r *Rows) lastWith(k, run int, codeEnds []int32) int {
+	end := r.Len
+	if r.Runs != nil {
+		end = int(r.Runs[run].End)
+	}
+	at, _ := slices.BinarySearch(codeEnds, int32(r.Row(k))+1)
+	if r.Sel == nil {
+		return min(end, int(codeEnds[at])) - 1
+	}
+	within, _ := slices.BinarySearch(r.Sel[k:end], codeEnds[at]) // the rows of one group ascend
+	return k + within - 1
 }

@@ -57,7 +57,7 @@ type Debug struct {
 	NoWindowFirst   bool `disable:"partition_limit"`    // do not apply a per-partition limit before sorting
 	NoTextSpans     bool `disable:"inline_texts"`       // keep texts over 15 bytes out of packed rows
 	NoRowLogs       bool `disable:"row_logs"`           // aggregate rows directly, never through a row log
-	NoLogWaits      bool `disable:"row_logs"`           // flush a full row log even if nearly all keys are unique
+	NoLogWaits      bool `disable:"row_logs"`           // always flush a full row log into its tables
 	LogGroups       int  // number of groups at which row logs start; 0 means automatic
 	NoNumbers       bool `disable:"identifiers"` // treat identifiers as texts, never as numbers
 	NoLateGroups    bool `disable:"late_groups"` // materialize all groups despite HAVING or LIMIT

@@ -94,6 +94,11 @@ func (g *Grant) LeavesHeadroom(n, held int64) bool {
 	return (held+n)/heldPerFreeByte <= limit-query.Used()-n
 }
 
+// IsHalfUsed reports whether g's query has a limit, and holds more than half of it in all its fragments.
+func (g *Grant) IsHalfUsed() bool {
+	return g.Limit() > 0 && g.ofQuery().Used() > cmp.Or(g.ofQuery().Limit(), g.Limit())/2
+}
+
 // isCrowded reports whether others hold so much of the root grant that g cannot reach its limit.
 func (g *Grant) isCrowded() bool {
 	own := g.ofQuery()

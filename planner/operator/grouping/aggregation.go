@@ -158,7 +158,13 @@ func (a *aggregation) combine() error {
 	if !logged && (trivial || small || a.mergesDirectly() || a.finalizesInParallel(groups)) {
 		return a.mergeIntoOne()
 	}
-	if !a.sinks[0].table.reserve(bytes*int64(a.agg.rt.Env.Parallelism)/spill.Fanout + operator.ReserveStep) {
+	partitionBytes := bytes / spill.Fanout
+	for _, s := range a.sinks {
+		for _, l := range s.rowLogs() {
+			partitionBytes += l.spilled.mergeBytes()
+		}
+	}
+	if !a.sinks[0].table.reserve(partitionBytes*int64(a.agg.rt.Env.Parallelism) + operator.ReserveStep) {
 		return a.spillAll() // not even the partitions being merged would fit
 	}
 

@@ -10,6 +10,8 @@
 //  3. Workers claim finished tables and emit the groups that survive the Demand from above. Groups that have too
 //     few rows to survive are not even built (rareGroups).
 //
+// Logged rows whose groups would not fit wait on disk (log_spill.go).
+//
 // A table that exceeds the memory grant is written to 32 to 2,048 partitions by key hash (spill_write.go). One that is
 // still too large is repartitioned (spill_read.go) until it has at most eight groups. Those are finished one aggregate
 // at a time: DISTINCT, MODE and HISTOGRAM by value hash, and percentiles in several passes (spill_large.go).

@@ -19,6 +19,7 @@ type filteredRows struct {
 
 	words  []int64 // scratch, as is the rest
 	groups []int32
+	run    [1]accum.Run
 }
 
 // fewBits is the number of filters up to which a pass without branches for each beats one pass over the set bits.
@@ -97,6 +98,13 @@ func (f *filteredRows) admitted(all *accum.Rows, b *batch.Batch, in callInput) a
 		f.divide(all, b.Cols[in.filter])
 	}
 	of := &f.byBit[in.bit]
+	if len(all.Runs) == 1 { // which the states take in registers
+		f.run[0] = accum.Run{End: int32(len(of.sel)), Group: all.Runs[0].Group}
+		return accum.Rows{Len: len(of.sel), Sel: of.sel, Runs: f.run[:]}
+	}
+	if all.Groups == nil && all.Runs == nil {
+		return accum.Rows{Len: len(of.sel), Sel: of.sel}
+	}
 	return accum.Rows{Len: len(of.sel), Sel: of.sel, Groups: of.groups}
 }
 

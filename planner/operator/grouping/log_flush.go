@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/intern"
 )
 
 // tryDefer decides, once, whether to leave all rows in the log until the input ends. If nearly every key is unique,
@@ -48,13 +49,16 @@ func (l *rowLog) flushAll() error {
 			return err
 		}
 	}
+	if l.spilled.files != nil {
+		l.spilled = spilledRows{ended: true}
+	}
 	return nil
 }
 
 // flush aggregates partition p of the log and returns the number of new groups. If its table exceeds the grant, all
 // tables are spilled.
 func (l *rowLog) flush(p int) (created int, err error) {
-	if l.keysIn(p) == 0 {
+	if !l.holds(p) {
 		return 0, nil
 	}
 	for _, rows := range l.stores() {
@@ -78,21 +82,30 @@ func (l *rowLog) flushShared(p int) (created int, fits bool, err error) {
 			return 0, false, err
 		}
 	}
-	known := part.table.groups
+	known, rows := part.table.groups, l.keysIn(p)
 	if err := l.flushInto(part.table, p, &l.scratch); err != nil {
 		return 0, false, err
 	}
-	return part.table.groups - known, part.table.tryReserve(), nil
+	s := &l.spilled
+	s.flushedRows, s.newGroups = rows, part.table.groups-known
+	s.groupBytes = part.table.memBytes() / int64(max(part.table.groups, 1))
+	s.hasDivisible = slices.ContainsFunc(part.table.states, isDivisible)
+	return s.newGroups, part.table.tryReserve(), nil
 }
 
 // flushInto aggregates the rows of partition p into t and removes them from the log. Different partitions may be
 // flushed concurrently, each with its own scratch.
 func (l *rowLog) flushInto(t *aggTable, p int, scratch *logScratch) error {
 	keys, whole := t.keys.(groupkey.RowTable), l.whole.take(p)
-	err := l.whole.aggregate(t, whole, scratch, func(groups []int32, rows []uint64) {
-		keys.InternRows(groups, rows, l.whole.layout.Width, &whole.texts)
-	})
-	if err != nil {
+	aggregate := func(chunks [][]uint64) error {
+		return l.whole.aggregate(t, chunks, &whole.texts, scratch, func(groups []int32, rows []uint64) {
+			keys.InternRows(groups, rows, l.whole.layout.Width, &whole.texts)
+		})
+	}
+	if err := l.eachSpilled(p, aggregate); err != nil {
+		return err
+	}
+	if err := aggregate(whole.chunks); err != nil {
 		return err
 	}
 
@@ -106,8 +119,8 @@ func (l *rowLog) flushInto(t *aggTable, p int, scratch *logScratch) error {
 	scratch.runGroups = groupOf
 	t.growTo(keys.Len())
 
-	last, width := -1, l.runArgs.layout.Width
-	return l.runArgs.aggregate(t, l.runArgs.take(p), scratch, func(groups []int32, rows []uint64) {
+	args, last, width := l.runArgs.take(p), -1, l.runArgs.layout.Width
+	return l.runArgs.aggregate(t, args.chunks, &args.texts, scratch, func(groups []int32, rows []uint64) {
 		run := last
 		for k := range groups {
 			run += int(rows[k*width] >> 32 & startsRun)
@@ -117,17 +130,17 @@ func (l *rowLog) flushInto(t *aggTable, p int, scratch *logScratch) error {
 	})
 }
 
-// aggregate updates t with the arguments in a partition. assign finds the groups of the rows of each chunk in turn.
+// aggregate updates t with the arguments in some chunks. assign finds the groups of the rows of each chunk in turn.
 func (l *packedRows) aggregate(
-	t *aggTable, part *logPart, scratch *logScratch, assign func(groups []int32, rows []uint64),
+	t *aggTable, all [][]uint64, texts *intern.Arena, scratch *logScratch, assign func(groups []int32, rows []uint64),
 ) error {
-	for chunks := range slices.Chunk(part.chunks, batch.MaxRows/2/(l.chunkWords/l.layout.Width)) {
+	for chunks := range slices.Chunk(all, batch.MaxRows/2/(l.chunkWords/l.layout.Width)) {
 		b := scratch.emptyBatch(t.agg)
 		for _, rows := range chunks {
 			n := len(rows) / l.layout.Width
 			assign(scratch.gids[b.Len:][:n], rows)
 			for i, c := range t.agg.arguments {
-				l.layout.UnpackArgument(b.Cols[c], i, rows, &part.texts)
+				l.layout.UnpackArgument(b.Cols[c], i, rows, texts)
 			}
 			b.Len += n
 			recycle(rows)

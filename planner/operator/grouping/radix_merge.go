@@ -101,7 +101,7 @@ func (r *radixMerge) mergePartition(partition int, out *groupOutput) (t *aggTabl
 	var logs []*rowLog
 	groups := 0
 	for i, s := range r.sinks {
-		if log := s.logFor(tables); log != nil && log.keysIn(p) > 0 {
+		if log := s.logFor(tables); log != nil && log.holds(p) {
 			logs = append(logs, log)
 		}
 		groups += len(r.groups[i][partition])
@@ -123,7 +123,9 @@ func (r *radixMerge) mergePartition(partition int, out *groupOutput) (t *aggTabl
 		}
 	}
 
-	out.rare.drop(t, logs, p)
+	if !hasSpilled(logs, p) {
+		out.rare.drop(t, logs, p)
+	}
 	for _, log := range logs {
 		if err := log.flushInto(t, p, &out.scratch); err != nil {
 			return nil, err

@@ -22,6 +22,7 @@ type rowLog struct {
 	repeats          accum.RepeatFilter
 	limit            int64 // of the bytes of all three
 	sampled          bool  // tryDefer has decided
+	spilled          spilledRows
 
 	cols            []*batch.Vector // scratch, as is the rest
 	tags            []uint32
@@ -106,15 +107,19 @@ func (l *rowLog) add(b *batch.Batch) error {
 		l.whole.add(l.cols, b.Sel, b.NumSelected(), l.tags)
 	}
 
-	if l.whole.bytes+l.runKeys.bytes+l.runArgs.bytes < l.limit {
+	if l.storedBytes() < l.limit {
 		return nil
 	}
 	if deferred, err := l.tryDefer(); deferred || err != nil {
 		return err
 	}
-	wayLogFlushed.Hit()
-	return l.flushAll()
+	return l.makeRoom()
 }
+
+func (l *rowLog) storedBytes() int64 { return l.whole.bytes + l.runKeys.bytes + l.runArgs.bytes }
+
+// holds reports whether partition p has rows, in memory or on disk.
+func (l *rowLog) holds(p int) bool { return l.keysIn(p) > 0 || l.spilled.has(p) }
 
 // addRuns logs b by runs of equal keys. It returns false if they are too short.
 func (l *rowLog) addRuns(b *batch.Batch) bool {

@@ -25,6 +25,8 @@ var (
 	wayArenaTexts        = ways.Taken("row log: texts in an arena")
 	wayLogRuns           = ways.Taken("row log: keys once per run")
 	wayLogFlushed        = ways.Taken("row log: folded before the end")
+	wayLogSpill          = ways.Taken("row log: rows spilled")
+	wayLogSpillLeft      = ways.LeftEarly("row log: rows spilled")
 	wayLogDeferred       = ways.Taken("row log: folding deferred")
 
 	wayRadixMerge      = ways.Taken("aggregation: radix merge")

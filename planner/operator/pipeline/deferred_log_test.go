@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/ways"
 )
 
 // withUUIDs returns a table whose long texts are nearly unique UUIDs. Some batches mix in NULLs and other texts.
@@ -62,6 +63,43 @@ func TestDeferredLogs(t *testing.T) {
 				t.Errorf("keys %d, %s: %d rows differ from %d", key, name, len(got), len(want))
 			}
 		}
+	}
+}
+
+// With ever less memory, the rows of a log stay in it, wait on disk, and at last go through spilled tables.
+func TestSpilledLogs(t *testing.T) {
+	const rows = 200_000
+	m := newMemory(4, rows, 5000, true)
+	calls := []fragment.AggregateCall{
+		call(t, "count", false, nil, nil),
+		call(t, "sum", false, nil, []schema.Type{schema.DecimalType(12, 3)}, colValue),
+	}
+	hits := func(event string) (n int64) {
+		for _, c := range ways.All() {
+			if c.Way == "row log: rows spilled" && c.Event == event {
+				n += c.Hits()
+			}
+		}
+		return n
+	}
+	taken, left, waited := hits("taken"), hits("left early"), false
+	for _, key := range [][]int{{colPatient, colTest, colHour}, {colKey, colLong}} {
+		input := scanOf(colHospital, colTest, colPatient, colKey, colHour, colValue, colRatio, colLong)
+		plan := &fragment.Aggregate{Input: input, Keys: key, Calls: calls, Mode: fragment.Complete}
+		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Debug: operator.Debug{NoRowLogs: true}}, plan)
+		sorted(want)
+		for _, megabytes := range []int64{20, 3} {
+			env := operator.Env{Storage: m, Parallelism: 1, TempDir: t.TempDir()}
+			env.Memory = operator.NewGrant(megabytes << 20)
+			takenBefore, leftBefore := hits("taken"), hits("left early")
+			if got, _ := run(t, env, plan); !slices.Equal(sorted(got), want) {
+				t.Errorf("keys %d in %d MiB: %d rows differ from %d", key, megabytes, len(got), len(want))
+			}
+			waited = waited || hits("taken") > takenBefore && hits("left early") == leftBefore
+		}
+	}
+	if !waited || hits("left early") == left {
+		t.Errorf("%d spills of rows, %d early ends", hits("taken")-taken, hits("left early")-left)
 	}
 }
 

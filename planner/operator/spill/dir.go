@@ -67,14 +67,24 @@ func (d *Dir) Create(name string) (*File, error) {
 // CreatePartitions creates 1<<bits Files. Neighbours share a file on disk, of which there are at most Fanout.
 func (d *Dir) CreatePartitions(name string, bits int) (files []*File, _ error) {
 	for len(files) < 1<<bits {
-		first, err := d.Create(name)
+		shared, err := d.CreateShared(name, max(1<<bits/Fanout, 1))
 		if err != nil {
 			return nil, err
 		}
-		first.users = max(1<<bits/Fanout, 1)
-		for range first.users {
-			files = append(files, &File{diskFile: first.diskFile})
-		}
+		files = append(files, shared...)
+	}
+	return files, nil
+}
+
+// CreateShared creates n Files that share one file on disk.
+func (d *Dir) CreateShared(name string, n int) (files []*File, _ error) {
+	first, err := d.Create(name)
+	if err != nil {
+		return nil, err
+	}
+	first.users = n
+	for range n {
+		files = append(files, &File{diskFile: first.diskFile})
 	}
 	return files, nil
 }

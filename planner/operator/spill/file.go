@@ -7,7 +7,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
+	"unsafe"
 
 	"github.com/zeebo/xxh3"
 
@@ -53,29 +55,39 @@ const (
 
 // Write appends the selected rows of b and returns the bytes written. It is safe for concurrent use.
 func (s *File) Write(b *batch.Batch, buf *Buffer) (int64, error) {
-	buf.frame = appendBatch(sized(buf.frame, headerBytes), b)
-	encoded := buf.frame[headerBytes:]
-	if len(encoded) > maxFrameBytes {
+	if buf.frame = appendBatch(buf.frame[:0], b); len(buf.frame) > maxFrameBytes {
 		return 0, errs.New(errs.Limit, "memory-limit-exceeded", "a spilled batch of %d bytes is too large",
-			len(encoded))
+			len(buf.frame))
 	}
-	binary.LittleEndian.PutUint32(buf.frame, uint32(len(encoded)))
-	binary.LittleEndian.PutUint64(buf.frame[4:], xxh3.Hash(encoded))
-	return int64(len(buf.frame)), s.appendFrame(buf.frame)
+	return s.appendFrame(buf.frame)
 }
 
-func (s *File) appendFrame(frame []byte) error {
+// WriteWords is Write for rows that are packed already. Such a File is read by NextWords.
+func (s *File) WriteWords(words []uint64) (int64, error) { return s.appendFrame(bytesOf(words)) }
+
+func bytesOf(words []uint64) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), 8*len(words))
+}
+
+func (s *File) appendFrame(encoded []byte) (int64, error) {
+	var head [headerBytes]byte
+	binary.LittleEndian.PutUint32(head[:], uint32(len(encoded)))
+	binary.LittleEndian.PutUint64(head[4:], xxh3.Hash(encoded))
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, err := s.w.Write(frame); err != nil {
-		return writeError(err)
+	for _, part := range [][]byte{head[:], encoded} {
+		if _, err := s.w.Write(part); err != nil {
+			return 0, writeError(err)
+		}
 	}
 	if n := len(s.extents); n == 0 || s.extents[n-1].end != s.size {
 		s.extents = append(s.extents, extent{start: s.size})
 	}
-	s.size += int64(len(frame))
+	size := int64(headerBytes + len(encoded))
+	s.size += size
 	s.extents[len(s.extents)-1].end = s.size
-	return nil
+	return size, nil
 }
 
 func writeError(err error) error {
@@ -136,28 +148,51 @@ func (s *Reader) NextEncoded() (*batch.Batch, error) {
 	if s.unread == 0 {
 		return nil, nil
 	}
-	var head [headerBytes]byte
-	if _, err := io.ReadFull(s.r, head[:]); err != nil {
-		return nil, s.corrupt(err)
+	err := s.readFrame(func(n int) []byte {
+		s.encoded = sized(s.encoded, n)
+		return s.encoded
+	})
+	if err != nil {
+		return nil, err
 	}
-
-	n := int(binary.LittleEndian.Uint32(head[:]))
-	if s.unread -= int64(headerBytes + n); s.unread < 0 || n > maxFrameBytes {
-		return nil, s.corrupt(errors.New("bad frame length"))
-	}
-	s.encoded = sized(s.encoded, n)
-	if _, err := io.ReadFull(s.r, s.encoded); err != nil {
-		return nil, s.corrupt(err)
-	}
-	if xxh3.Hash(s.encoded) != binary.LittleEndian.Uint64(head[4:]) {
-		return nil, s.corrupt(errors.New("checksum mismatch"))
-	}
-
 	b, err := decodeBatch(s.encoded)
 	if err != nil {
 		return nil, s.corrupt(err)
 	}
 	return b, nil
+}
+
+// NextWords returns the next frame of WriteWords, in the memory of words if that suffices, or nil at the end.
+func (s *Reader) NextWords(words []uint64) ([]uint64, error) {
+	if s.unread == 0 {
+		return nil, nil
+	}
+	err := s.readFrame(func(n int) []byte {
+		words = slices.Grow(words[:0], n/8)[:n/8]
+		return bytesOf(words)
+	})
+	return words, err
+}
+
+// readFrame reads into the memory that room returns for the frame's length.
+func (s *Reader) readFrame(room func(n int) []byte) error {
+	var head [headerBytes]byte
+	if _, err := io.ReadFull(s.r, head[:]); err != nil {
+		return s.corrupt(err)
+	}
+
+	n := int(binary.LittleEndian.Uint32(head[:]))
+	if s.unread -= int64(headerBytes + n); s.unread < 0 || n > maxFrameBytes {
+		return s.corrupt(errors.New("bad frame length"))
+	}
+	encoded := room(n)
+	if _, err := io.ReadFull(s.r, encoded); err != nil {
+		return s.corrupt(err)
+	}
+	if xxh3.Hash(encoded) != binary.LittleEndian.Uint64(head[4:]) {
+		return s.corrupt(errors.New("checksum mismatch"))
+	}
+	return nil
 }
 
 func (s *Reader) corrupt(err error) error {

@@ -84,9 +84,10 @@ func readSpill(t *testing.T, content []byte, frames [][]byte) (n int, err error)
 		}
 	}()
 
-	if err := file.appendFrame(content); err != nil {
+	if _, err := file.w.Write(content); err != nil {
 		t.Fatal(err)
 	}
+	file.extents = []extent{{end: int64(len(content))}}
 
 	r, err := file.Rewind()
 	if err != nil {

@@ -97,6 +97,16 @@ func TestResultsOfPanels(t *testing.T) {
 		}
 	}
 
+	// Flags skip the rows in which they are 0, and a small group's set skips the value that it has had last.
+	const flags = "SUM(IF(qty < 25, 1, 0)), MAX(CASE WHEN price > 150 THEN 2 ELSE 0 END), SUM(IF(x IS NULL, 3, 0)), " +
+		"MIN(IF(qty < 25, 1, 0)), MAX(IF(qty < 25, -1, 0))"
+	same("SELECT ord, "+flags+" FROM t GROUP BY 1",
+		"SELECT ord, "+strings.ReplaceAll(strings.ReplaceAll(flags, ", 0)", ", id * 0)"), "ELSE 0", "ELSE id * 0")+
+			" FROM t GROUP BY 1")
+	const sets = "SELECT id DIV 5 % 9000, COUNT(DISTINCT ward), COUNT(DISTINCT LEFT(note, ward)), " +
+		"COUNT(DISTINCT visit) FROM t GROUP BY 1"
+	same(sets, "SET STATEMENT assay_disable = 'runs' FOR "+sets)
+
 	// A later row whose tested column is NULL counts as a match, and is returned once for each.
 	const later = "SELECT a.id, b.id FROM t a LEFT JOIN t b ON b.ord = a.ord AND b.qty > a.qty WHERE a.id < 900 AND "
 	same(later+"b.price IS NULL", later+"COALESCE(b.price, -99) = -99")

@@ -55,6 +55,11 @@ func TestShortcutsKeepProtectedAnswers(t *testing.T) {
 				"SELECT COUNT(DISTINCT p) FROM (SELECT patient AS p FROM r WHERE n < 50 UNION ALL SELECT '" +
 					some[0] + "' UNION ALL SELECT _subject FROM r WHERE n > 9000) u",
 				"SELECT _subject, COUNT(*) FROM r, generate_series(1, n % 3) g WHERE n < 30 GROUP BY 1",
+				"SELECT COUNT(DISTINCT IF(n > 9000, _subject, NULL)), COUNT(DISTINCT _subject) FROM r",
+				"SELECT _source, COUNT(DISTINCT IF(n < 700, _subject, NULL)), MIN(IF(n < 9, patient, NULL)) FROM r " +
+					"GROUP BY 1",
+				"SELECT COALESCE(a.patient, b.patient), COUNT(*) FROM (SELECT * FROM r WHERE n < 9) a " +
+					"FULL JOIN (SELECT * FROM r WHERE n > 9990) b ON a.patient = b.patient GROUP BY 1",
 				"SELECT MAX(patient) FROM (SELECT patient FROM r ORDER BY n DESC, _source LIMIT 7) latest",
 				"SELECT patient, SUM(n) FROM r WHERE n < 9 GROUP BY 1 WITH ROLLUP",
 				"SELECT SUM(n) FROM r WHERE patient = '" + some[round] + "'",

@@ -35,6 +35,7 @@ func Rules(sizes Sizes) []Rule {
 		{"alternatives", sizes.ruleAlternatives},
 		{"not-in", ruleNotIn},
 		{"extremes", ruleExtremes},
+		{"flags", ruleFlags},
 		{"tuples", ruleTuples},
 		{"keys", ruleKeys},
 		{"limit", ruleLimit},

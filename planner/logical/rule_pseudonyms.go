@@ -1,11 +1,13 @@
 package logical
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/planner/tablefunc"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // rulePseudonyms joins, groups, partitions and counts by the texts behind pseudonyms, which are equal just if their
@@ -72,22 +74,26 @@ func isPseudonym(e expr.Expr) bool {
 	return constant && !secret.Value.Null
 }
 
+func hasPseudonym(e expr.Expr) bool {
+	return isPseudonym(e) || slices.ContainsFunc(e.Args(), hasPseudonym)
+}
+
 // restore returns what an expression over the original columns is over those of u.
 func (u unhashed) restore(e expr.Expr) expr.Expr {
-	if e == nil || len(u.secrets) == 0 {
+	if e == nil || len(u.secrets) == 0 && !hasPseudonym(e) {
 		return e
 	}
 	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
 		if c, ok := x.(*expr.Column); ok && u.secrets[c.Index] != nil {
 			return &expr.Call{Name: expr.KeyedHash, Operands: []expr.Expr{c, u.secrets[c.Index]}, Typ: c.Typ}
 		}
-		return withoutHashes(x)
+		return hashOutside(withoutHashes(x))
 	})
 }
 
 // restoreAll returns a list that deferHashes may change. That is list itself if neither has anything to do.
 func (u unhashed) restoreAll(list []expr.Expr) []expr.Expr {
-	if len(u.secrets) == 0 && !slices.ContainsFunc(list, isPseudonym) {
+	if len(u.secrets) == 0 && !slices.ContainsFunc(list, hasPseudonym) {
 		return slices.Clip(list)
 	}
 	out := make([]expr.Expr, len(list))
@@ -111,6 +117,33 @@ func withoutHashes(e expr.Expr) expr.Expr {
 		out.Operands = append(out.Operands, operand.Args()[0])
 	}
 	return out
+}
+
+// hashOutside turns a choice among pseudonyms into the pseudonym of a choice. Such are the patients of a conditional
+// count, and those of a full join.
+func hashOutside(e expr.Expr) expr.Expr {
+	choice, ok := e.(*expr.Case)
+	if !ok || choice.Typ != schema.TypeVarchar {
+		return e
+	}
+	otherwise := cmp.Or[expr.Expr](choice.Else, &expr.Literal{Value: schema.NullValue(choice.Typ)})
+	branches, last := append(slices.Clone(choice.Thens), otherwise), len(choice.Thens)
+
+	var secret expr.Expr
+	for i, branch := range branches {
+		switch constant, _ := branch.(*expr.Literal); {
+		case constant != nil && constant.Value.Null:
+		case isPseudonym(branch) && (secret == nil || expr.Equal(secret, branch.Args()[1])):
+			branches[i], secret = branch.Args()[0], branch.Args()[1]
+		default:
+			return e
+		}
+	}
+	if secret == nil {
+		return e
+	}
+	text := &expr.Case{Whens: choice.Whens, Thens: branches[:last], Else: branches[last], Typ: choice.Typ}
+	return &expr.Call{Name: expr.KeyedHash, Operands: []expr.Expr{text, secret}, Typ: e.Type()}
 }
 
 // hash computes the pseudonyms of some columns.

@@ -28,15 +28,17 @@ type pivot struct {
 //	MAX(CASE WHEN test = 'NA' THEN value END), MAX(CASE WHEN test = 'K' THEN value END), ...
 //
 // the aggregation gets the value, and one word with a bit for each condition. So a row costs the same whatever the
-// number of calls, also while it waits in a partition. It returns n itself if that saves no column.
+// number of calls, also while it waits in a partition. The keys of people also stay
+// numbers this way. It returns n itself if nothing is gained.
 func narrowPivot(n *fragment.Aggregate) *fragment.Aggregate {
 	in, ok := n.Input.(*fragment.Project)
-	if !ok || n.Mode == fragment.Final || len(n.Keys) == 0 {
+	if !ok || n.Mode == fragment.Final {
 		return n
 	}
 	p := findConditionals(n, in)
 	words := (len(p.conditions.Exprs) + expr.MaxConditionBits - 1) / expr.MaxConditionBits
-	if len(p.arguments) <= len(p.values.Exprs)+words {
+	savesColumns := len(n.Keys) > 0 && len(p.arguments) > len(p.values.Exprs)+words
+	if !savesColumns && !slices.ContainsFunc(p.values.Exprs, isPersonKey) {
 		return n
 	}
 
@@ -49,10 +51,11 @@ func narrowPivot(n *fragment.Aggregate) *fragment.Aggregate {
 	for conditions := range slices.Chunk(p.conditions.Exprs, expr.MaxConditionBits) {
 		narrow.Exprs = append(narrow.Exprs, expr.ConditionBits(conditions))
 	}
-	firstValue := len(narrow.Exprs)
-	for i := range p.values.Exprs {
-		narrow.Exprs = append(narrow.Exprs, p.sharedValue(i, narrow.Exprs[firstWord:firstValue]))
+	columns, valueAt := expr.List{Exprs: narrow.Exprs}, make([]int, len(p.values.Exprs))
+	for i := range valueAt {
+		valueAt[i], _ = columns.Add(p.sharedValue(i, narrow.Exprs[firstWord:]))
 	}
+	narrow.Exprs = columns.Exprs
 
 	out := *n
 	out.Input, out.Calls = narrow, slices.Clone(n.Calls)
@@ -61,12 +64,17 @@ func narrowPivot(n *fragment.Aggregate) *fragment.Aggregate {
 			continue
 		}
 		if a, ok := p.arguments[c.Args[0]]; ok {
-			c.Args = []int{firstValue + a.value}
+			c.Args = []int{valueAt[a.value]}
 			c.Filter, c.FilterBit = firstWord+a.condition/expr.MaxConditionBits, a.condition%expr.MaxConditionBits
 			out.Calls[i] = c
 		}
 	}
 	return &out
+}
+
+func isPersonKey(e expr.Expr) bool {
+	call, ok := e.(*expr.Call)
+	return ok && call.Name == expr.SubjectKey && expr.Infallible(e)
 }
 
 // findConditionals takes the columns that only serve as arguments of calls that skip NULLs.
@@ -103,7 +111,7 @@ func findConditionals(n *fragment.Aggregate, in *fragment.Project) *pivot {
 // others.
 func (p *pivot) sharedValue(value int, words []expr.Expr) expr.Expr {
 	e := p.values.Exprs[value]
-	if len(e.Args()) == 0 {
+	if len(e.Args()) == 0 || isPersonKey(e) {
 		return e
 	}
 	masks := make([]int64, len(words))

@@ -21,6 +21,7 @@ type inputBuffers struct {
 	value    []byte
 	filter   accum.CodeFilter
 	repeats  accum.RepeatFilter
+	last     lastValues
 }
 
 func newInputBuffers() inputBuffers {
@@ -34,7 +35,8 @@ func newInputBuffers() inputBuffers {
 
 func (in *inputBuffers) bytes() int64 {
 	loaded := in.ints.Bytes() + in.floats.Bytes() + 2*in.decimals.Bytes() + in.numbers.Bytes()
-	return loaded + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes() + in.repeats.Bytes()
+	return loaded + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes() + in.repeats.Bytes() +
+		in.last.bytes()
 }
 
 func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
@@ -43,6 +45,8 @@ func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
 		r = d.in.filter.Unseen(r, v, d.groups)
 	} else if len(args) == 1 && v.Enc == batch.Const && r.Groups == nil && r.Runs == nil {
 		r = &accum.Rows{Len: min(r.Len, 1)}
+	} else if len(args) == 1 && !d.config.KeepRepeats {
+		r = d.in.last.changed(r, v, d.groups)
 	}
 
 	switch class := v.Type.Class(); {

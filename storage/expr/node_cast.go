@@ -4,6 +4,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 func newCastNode(c *Cast, arg node, env *Env) (node, error) {
@@ -13,6 +14,10 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 	}
 	if from.Kind == schema.Timestamp && c.To.Kind == schema.Date {
 		return newDatePartNode("date", c.To, func(day int64) int64 { return day }, nil, arg, env), nil
+	}
+	if zone := zoneOf(env); from.Kind == schema.Date && c.To.Kind == schema.Timestamp && !env.NoKernels {
+		midnight := func(day int64) int64 { return zone.Instant(day * timefmt.MicrosPerDay) }
+		return newDatePartNode("midnight", c.To, midnight, nil, arg, env), nil
 	}
 	if from.Kind == schema.Timestamp && c.To.Kind == schema.Time {
 		return newDatePartNode("time", c.To, nil, func(micros int64) int64 { return micros }, arg, env), nil

@@ -1,13 +1,15 @@
 package expr
 
 import (
+	"bytes"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr/like"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// likeNode matches a column against a constant pattern. If all rows are selected, 'abc%' is compared one word per row
+// likeNode matches a column against a constant pattern. If most rows are selected, 'abc%' is compared one word per row
 // and '%abc%' is searched for in the batch's text buffer as a whole.
 type likeNode struct {
 	*rowNode
@@ -15,6 +17,7 @@ type likeNode struct {
 	finder   *kernel.Finder
 	prefix   []byte
 	isPrefix bool
+	suffix   []byte // of '%abc'
 	sel      []int32
 }
 
@@ -47,6 +50,9 @@ func newLikeNode(c *Call, slow *rowNode) *likeNode {
 
 	n := &likeNode{rowNode: slow, m: m}
 	n.prefix, n.isPrefix = m.AsPrefix()
+	if literal, ok := m.AsSuffix(); ok {
+		n.suffix = literal
+	}
 	if literal, ok := m.AsSubstring(); ok {
 		n.finder = kernel.NewFinder(literal)
 	}
@@ -62,11 +68,13 @@ func (n *likeNode) selected(v *batch.Vector, rows, dst []int32) ([]int32, error)
 	}
 
 	begin := len(dst)
-	switch all := rows == nil || len(rows) == v.Len; {
-	case all && n.isPrefix:
-		dst = kernel.SelectPrefix(dst, v.Data, v.Off[:v.Len+1], n.prefix)
-	case all && n.finder != nil:
-		dst = n.finder.Select(dst, v.Data, v.Off[:v.Len+1])
+	switch most := rows == nil || 2*len(rows) > v.Len; {
+	case most && n.isPrefix:
+		dst = within(kernel.SelectPrefix(dst, v.Data, v.Off[:v.Len+1], n.prefix), begin, rows, v.Len)
+	case most && n.finder != nil:
+		dst = within(n.finder.Select(dst, v.Data, v.Off[:v.Len+1]), begin, rows, v.Len)
+	case len(n.suffix) > 0:
+		dst = n.selectSuffix(dst, v, rows)
 	case rows == nil:
 		for i := range int32(v.Len) {
 			if n.m.Match(v.Data[v.Off[i]:v.Off[i+1]]) {
@@ -82,6 +90,40 @@ func (n *likeNode) selected(v *batch.Vector, rows, dst []int32) ([]int32, error)
 	}
 
 	return withoutNullRows(dst, begin, v.Valid), nil
+}
+
+// within keeps those of matches[begin:] that are listed in rows, of which nil means all. Opt-outs take a few rows out
+// of nearly every batch.
+func within(matches []int32, begin int, rows []int32, length int) []int32 {
+	if rows == nil || len(rows) == length {
+		return matches
+	}
+	kept, k := matches[:begin], 0
+	for _, row := range matches[begin:] {
+		k = max(k, int(row)-(length-len(rows))) // at most so many are missing before it
+		for k < len(rows) && rows[k] < row {
+			k++
+		}
+		if k < len(rows) && rows[k] == row {
+			kept = append(kept, row)
+		}
+	}
+	return kept
+}
+
+// selectSuffix compares the last byte first, which rules out most texts without a call.
+func (n *likeNode) selectSuffix(dst []int32, v *batch.Vector, rows []int32) []int32 {
+	if rows == nil {
+		rows = kernel.FirstRows(v.Len)
+	}
+	last := n.suffix[len(n.suffix)-1]
+	for _, i := range rows {
+		text := v.Data[v.Off[i]:v.Off[i+1]]
+		if len(text) > 0 && text[len(text)-1] == last && bytes.HasSuffix(text, n.suffix) {
+			dst = append(dst, i)
+		}
+	}
+	return dst
 }
 
 func (n *likeNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {

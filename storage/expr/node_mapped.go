@@ -25,7 +25,7 @@ type mappedNode struct {
 	constants [mappedKeys]schema.Value
 	byCodes   []mappedSlot // a direct-mapped cache
 
-	combined, codes []int32
+	combined, codes, starts []int32
 }
 
 type mappedSpan struct {
@@ -39,6 +39,7 @@ type mappedSlot struct{ combined, result int32 }
 const (
 	mappedSlotBits = 12
 	maxMappedSpans = 1 << 16
+	minMappedRun   = 16 // rows
 )
 
 func (n *mappedNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err error) {
@@ -75,16 +76,35 @@ func (n *mappedNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err er
 		return n.output(rows), nil
 	}
 
-	codes, combined, slots := n.codes, n.combined, (*[1 << mappedSlotBits]mappedSlot)(n.byCodes)
-	for _, row := range rows {
-		key := combined[row] + 1 // a free slot has 0
-		slot := &slots[uint32(key)*0x9e3779b1>>(32-mappedSlotBits)]
-		if slot.combined != key {
-			*slot = mappedSlot{key, n.resultOf(row)}
+	if 2*len(rows) > b.Len { // so all rows are combined
+		n.starts = kernel.AppendChanges(append(n.starts[:0], 0), n.combined, 1)
+		if len(n.starts)*minMappedRun <= b.Len {
+			return n.byRun(), nil
 		}
-		codes[row] = slot.result
+	}
+	for _, row := range rows {
+		n.codes[row] = n.cachedResultOf(row)
 	}
 	return n.output(rows), nil
+}
+
+func (n *mappedNode) cachedResultOf(row int32) int32 {
+	key := n.combined[row] + 1 // a free slot has 0
+	slot := &n.byCodes[uint32(key)*0x9e3779b1>>(32-mappedSlotBits)]
+	if slot.combined != key {
+		*slot = mappedSlot{key, n.resultOf(row)}
+	}
+	return slot.result
+}
+
+// byRun searches once for each run of a combination, as a table that is sorted by test has them.
+func (n *mappedNode) byRun() *batch.Vector {
+	n.starts = append(n.starts, int32(len(n.codes)))
+	starts, ends := n.starts[:len(n.starts)-1], n.starts[1:]
+	for i, start := range starts {
+		kernel.Fill(n.codes[start:ends[i]], n.cachedResultOf(start))
+	}
+	return n.output(starts)
 }
 
 // combine numbers each row's combination as a pairNode does. It reports false if a key has no codes, or too many.
@@ -161,6 +181,7 @@ func (n *mappedNode) constantOf(result int32, length int) *batch.Vector {
 	return constant(n.results.values.Value(int(result)), length)
 }
 
+// output takes rows that have all the results.
 func (n *mappedNode) output(rows []int32) *batch.Vector {
 	lowest, highest := int32(math.MaxInt32), int32(-1)
 	for _, row := range rows {

@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
@@ -142,7 +144,27 @@ func selectCode(dst []int32, v *batch.Vector, table []byte, rows []int32) []int3
 	if ends := v.CodeRuns(); ends != nil && rows == nil {
 		return kernel.SelectCodeRuns(dst, v.Codes[:v.Len], ends, table)
 	}
+	if ends := v.CodeRuns(); ends != nil && len(rows) > minRowsPerRun*len(ends) {
+		return selectRunsAmong(dst, v.Codes, ends, table, rows)
+	}
 	return kernel.SelectCode(dst, v.Codes[:v.Len], table, v.Valid, rows)
+}
+
+// minRowsPerRun is the number of selected rows for each run from which searching for a run beats testing them.
+const minRowsPerRun = 8
+
+// selectRunsAmong appends those of some rows whose run has a code in table. Under opt-outs, few batches have all rows.
+func selectRunsAmong(dst, codes, ends []int32, table []byte, rows []int32) []int32 {
+	start := int32(0)
+	for _, end := range ends {
+		if table[codes[start]] != 0 {
+			from, _ := slices.BinarySearch(rows, start)
+			to, _ := slices.BinarySearch(rows, end)
+			dst, rows = append(dst, rows[from:to]...), rows[to:]
+		}
+		start = end
+	}
+	return dst
 }
 
 func boolInt(b bool) int {

@@ -22,7 +22,10 @@ func Add(dst, a, b []int64) (overflow bool) {
 
 // AddConst writes a[i]+c and reports whether any sum overflowed.
 func AddConst(dst, a []int64, c int64) (overflow bool) {
-	dst = dst[:len(a)]
+	if dst = dst[:len(a)]; c == 0 { // the offset of nearly every conversion of units
+		copy(dst, a)
+		return false
+	}
 	var bad int64
 	for i, x := range a {
 		r := x + c

@@ -82,6 +82,11 @@ func (m *Matcher) AsPrefix() ([]byte, bool) {
 	return m.first.lit, m.open && m.first.any == nil && len(m.middle)+len(m.last.lit) == 0
 }
 
+// AsSuffix returns the literal of a pattern of the form '%abc'.
+func (m *Matcher) AsSuffix() ([]byte, bool) {
+	return m.last.lit, m.open && m.last.any == nil && len(m.middle)+len(m.first.lit) == 0
+}
+
 // AsSubstring returns the literal of a pattern of the form '%abc%'.
 func (m *Matcher) AsSubstring() ([]byte, bool) {
 	if len(m.middle) != 1 || len(m.first.lit)+len(m.last.lit) > 0 {

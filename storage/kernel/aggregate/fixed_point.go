@@ -251,7 +251,7 @@ func (s *doubleSums) decode(g int32, b []byte) ([]byte, error) {
 }
 
 // countValues adds the number of each group's values to n.
-func countValues(n []int64, f accum.Dense[float64]) {
+func countValues[T any](n []int64, f accum.Dense[T]) {
 	if f.Groups != nil {
 		for _, g := range f.Groups[:len(f.Values)] {
 			n[g]++

@@ -153,14 +153,39 @@ func (m *wideMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() +
 
 func (m *wideMoments) update(r *accum.Rows, v *batch.Vector, n []int64) {
 	f := m.in.Load(r, v)
-	run := 0
-	rows := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
-	for i, x := range f.Values {
-		g := rows.Group(i, &run)
-		m.sum.add128(g, x)
-		m.squares.addSquare128(g, x)
-		n[g]++
+	countValues(n, f)
+	for i, g := range f.Groups {
+		m.sum.add128(g, f.Values[i])
+		m.squares.addSquare128(g, f.Values[i])
 	}
+	from := int32(0)
+	for _, run := range f.Runs {
+		m.addRun(run.Group, f.Values[from:run.End])
+		from = run.End
+	}
+}
+
+// addRun sums the values that fit 64 bits in registers. A converted result has a wide type, but seldom a wide value.
+func (m *wideMoments) addRun(g int32, values []decimal.Int128) {
+	var sumLow, sumHigh, low, middle, high, carry uint64
+	for _, x := range values {
+		narrow, fits := x.Int64()
+		if !fits {
+			m.sum.add128(g, x)
+			m.squares.addSquare128(g, x)
+			continue
+		}
+		sumLow, carry = bits.Add64(sumLow, x.Lo, 0)
+		sumHigh += uint64(x.Hi) + carry
+
+		magnitude := uint64(max(narrow, -narrow))
+		squareHigh, squareLow := bits.Mul64(magnitude, magnitude)
+		low, carry = bits.Add64(low, squareLow, 0)
+		middle, carry = bits.Add64(middle, squareHigh, carry)
+		high += carry
+	}
+	m.sum.add128(g, decimal.Int128{Hi: int64(sumHigh), Lo: sumLow})
+	m.squares.addWords(g, []uint64{low, middle, high, 0, 0})
 }
 
 func (m *wideMoments) absorb(g int32, other moments, og int32) {

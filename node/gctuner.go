@@ -51,7 +51,7 @@ const (
 	minReleaseBytes = 64 << 20
 	// minGarbageBytes is the garbage always allowed between collections, scaled down for low memory limits. Without it
 	// a small heap would be collected hundreds of times a second.
-	minGarbageBytes            = 96 << 20
+	minGarbageBytes            = 256 << 20
 	minGCPercent, maxGCPercent = 10, 400
 )
 

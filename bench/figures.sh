@@ -26,6 +26,7 @@ track() { step "$1" bin/assay bench rivals --track "$1" --runs 3 --out "$out" "$
 gobench() { step "$1" go test -pgo=off -vet=off -timeout 1h -run - "./$2" -bench "$3" -benchtime "$4"; }
 
 track patients
+track analyst
 track own --rows 16000000 --cold
 track same --rows 16000000 --cold
 track hospitals

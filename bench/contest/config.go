@@ -42,7 +42,7 @@ type Config struct {
 func Tracks() []string {
 	return []string{
 		"same", "own", "wide", "cardinality", "tpch", "ssb", "groupby", "join", "untuned", "untuned-same",
-		"patients", sizeTrack, hospitalsTrack, "load",
+		"patients", sizeTrack, analystTrack, tunedAnalystTrack, hospitalsTrack, "load",
 	}
 }
 
@@ -118,6 +118,8 @@ func (c *Config) suite() workload.Suite {
 		return workload.Patients()
 	case sizeTrack:
 		return workload.SortedResults()
+	case analystTrack, tunedAnalystTrack:
+		return workload.Analyst(c.Track == tunedAnalystTrack)
 	case hospitalsTrack:
 		return workload.Hospitals(datagen.LastMonth(c.Hospitals.Months))
 	case longData:
@@ -142,7 +144,7 @@ func (c *Config) setDefaults() {
 	if c.Rows == 0 {
 		c.Rows = map[string]int64{
 			"wide": 1e6, "cardinality": 15e6, "groupby": 10e6, "join": 10e6, "untuned": 8e6, "untuned-same": 8e6,
-			"patients": 8e6, sizeTrack: 30e6, hospitalsTrack: 12e6,
+			"patients": 8e6, sizeTrack: 30e6, analystTrack: 4e6, tunedAnalystTrack: 4e6, hospitalsTrack: 12e6,
 		}[c.Track]
 	}
 	if c.Rows == 0 {

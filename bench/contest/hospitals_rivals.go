@@ -2,7 +2,6 @@ package contest
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -14,50 +13,17 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// loadRivals gives each rival the rows that an analyst sees after the last month, in one sorted table. They are spared
-// the amendments and the opt-outs.
+// loadRivals gives the rivals the rows that count after the last month.
 func (p *crowdedPlatform) loadRivals(ctx context.Context) error {
-	r := p.run
-	if len(r.engines) == 1 {
-		return nil
-	}
-	dir, err := os.MkdirTemp(r.cfg.Work, "visible-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-
-	mapping, results := workload.PatientLists()[0], r.cfg.suite().Tables[0].Keyed()
-	results.Name = "labs"
-	files := map[string][]string{mapping.Name: {filepath.Join(dir, "mapping.csv")}}
-	if err := writeCSV(files[mapping.Name][0], listsOf(p.labs)[mapping.Name]); err != nil {
-		return err
-	}
 	batches := p.tail.Early()
 	for month := range p.tail.Months {
 		batches = append(batches, p.tail.Month(month))
 	}
-	for i, batch := range batches {
-		path := filepath.Join(dir, fmt.Sprintf("results-%d.csv", i))
-		files[results.Name] = append(files[results.Name], path)
-		if err := writeCSV(path, func(w io.Writer) error { return p.tail.WriteVisible(w, batch) }); err != nil {
-			return err
-		}
+	var parts []csvWriter
+	for _, batch := range batches {
+		parts = append(parts, func(w io.Writer) error { return p.tail.WriteVisible(w, batch) })
 	}
-
-	for _, e := range r.engines {
-		rival, ok := e.(embeddedEngine)
-		if !ok {
-			continue
-		}
-		if err = r.load(ctx, rival, []workload.Table{mapping, results}, files); err == nil {
-			err = rival.Exec(workload.StandardView(rival.Name()))
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", e.Name(), err)
-		}
-	}
-	return nil
+	return p.run.loadVisibleRows(ctx, p.labs, parts...)
 }
 
 // measureInserts has ClickHouse, if it runs, take the files of some deliveries one by one into an empty table.

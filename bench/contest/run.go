@@ -95,6 +95,8 @@ func (r *runner) runTrack(ctx context.Context) error {
 	switch r.cfg.Track {
 	case sizeTrack:
 		return r.runSize(ctx)
+	case analystTrack, tunedAnalystTrack:
+		return r.runAnalyst(ctx)
 	case hospitalsTrack:
 		return r.runHospitals(ctx)
 	case "load":

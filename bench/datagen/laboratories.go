@@ -126,6 +126,13 @@ func (l Laboratories) WriteKeyed(w io.Writer, d Delivery) error {
 	return l.write(w, true, []Delivery{d}, func(d Delivery, s labSample) bool { return s.isLive(d, HistoryMonths) })
 }
 
+// WriteVisible writes the rows of some deliveries that an analyst sees at the end of the year, as WriteKeyed does.
+func (l Laboratories) WriteVisible(w io.Writer, deliveries []Delivery) error {
+	return l.write(w, true, deliveries, func(d Delivery, s labSample) bool {
+		return s.isLive(d, HistoryMonths) && !s.hasOptedOut()
+	})
+}
+
 // write writes the wanted samples of some deliveries as one file.
 func (l Laboratories) write(w io.Writer, keyed bool, all []Delivery, wanted func(Delivery, labSample) bool) error {
 	heading := "patient"

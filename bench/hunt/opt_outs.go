@@ -15,7 +15,7 @@ import (
 // meets hidden rows that were saved for today's list, and for an earlier one. DuckDB reads a view without the patients.
 const (
 	visitsTable   = "visits"
-	optOutQueries = 1 // for each dataset
+	optOutQueries = 2 // for each dataset
 	optOutRounds  = 4
 	visitPatients = 40 // that opt out; large sources have further ones
 )
@@ -51,11 +51,48 @@ func visitPatient(n int) string { return fmt.Sprintf("P%07d", n) }
 
 // visitsQuery shows no pseudonym.
 func visitsQuery(r random) query {
+	if r.percent(60) {
+		return visitorsQuery(r)
+	}
 	key := oneOf(r, "_source", "v", "v", "v % 3")
 	return query("SELECT " + key + " AS x1, COUNT(*) AS x2" + optional(oneOf(r, "", ", SUM(id) AS x3")) +
 		optional(oneOf(r, "", ", COUNT(DISTINCT _subject) AS x4", ", COUNT(DISTINCT _subject) AS x4")) +
 		" FROM " + either(visitsTable, "visible") + " /* " + subjectColumn + " */" +
 		optional(oneOf(r, "", "", " WHERE v = 7", " WHERE id % 5 > 0", " WHERE _source <> 'H1'")) + " GROUP BY 1")
+}
+
+// visitorsQuery compares the patients of two parts of the table, or has a row for each, and sums that up.
+func visitorsQuery(r random) query {
+	from := " FROM " + either(visitsTable, "visible") + " /* " + subjectColumn + " */"
+	test := func() string {
+		return fmt.Sprint(oneOf(r, "v", "id % 9"), oneOf(r, " = ", " < ", " > "), r.IntN(9))
+	}
+	part := func() string { return "SELECT _subject AS p, v" + from + " WHERE " + test() }
+	patients := func() string { return "SELECT _subject AS p" + from + " WHERE " + test() }
+	when := func(then string) string { return "CASE WHEN " + test() + " THEN " + then + " END" }
+	flag := func() string { return "SUM(" + when("1 ELSE 0") + ")" }
+
+	const counts = "SELECT COUNT(*) AS x1, COUNT(DISTINCT p) AS x2 FROM ("
+	switch r.IntN(6) {
+	case 0:
+		operator := oneOf(r, " UNION ", " UNION ALL ", " INTERSECT ", " EXCEPT ")
+		return query(counts + patients() + operator + patients() + ") u")
+	case 1:
+		return query(counts + "SELECT COALESCE(a.p, b.p) AS p FROM (" + patients() + " GROUP BY 1) a" +
+			oneOf(r, " JOIN (", " LEFT JOIN (", " FULL JOIN (") + patients() + " GROUP BY 1) b ON a.p = b.p) j")
+	case 2:
+		return query("SELECT " + oneOf(r, "_source", "v % 3") + " AS x1, COUNT(DISTINCT " + when("_subject") +
+			") AS x2" + optional(", COUNT(DISTINCT _subject) AS x3") + from + " GROUP BY 1")
+	case 3:
+		return query("SELECT COUNT(*) AS x1, SUM(a) AS x2, SUM(b) AS x3, COUNT(c) AS x4 FROM (SELECT MAX(" +
+			when("id") + ") AS a, MIN(" + when("id") + ") AS b, SUM(" + when("id") + ") AS c" + from +
+			" GROUP BY _subject) g")
+	case 4:
+		return query("SELECT a AS x1, SUM(b) AS x2, MAX(c) AS x3 FROM (SELECT " + flag() + " AS a, " + flag() +
+			" AS b, " + flag() + " AS c" + from + " GROUP BY _subject) g GROUP BY 1")
+	}
+	return query("SELECT n AS x1, COUNT(DISTINCT p) AS x2 FROM (SELECT p, COUNT(*) OVER (PARTITION BY p) AS n FROM (" +
+		part() + " UNION ALL " + part() + ") u) w GROUP BY 1")
 }
 
 // optOutChange returns a statement that changes the list in either engine.

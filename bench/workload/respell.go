@@ -32,6 +32,7 @@ func respell(sql, engine string) string {
 		{"PERCENTILE_CONT(?, ?)", "quantile_cont($1, $2)", "quantileExactInclusive($2)($1)"},
 		{"PERCENTILE_SIGN(?, ?)", signOf("quantile_cont(%s, $2)"), signOf("quantileExactInclusive($2)(%s)")},
 		{"MEDIAN(?)", "$0", "quantileExactInclusive(0.5)($1)"},
+		{"ARG_MAX(", "$0", "argMax("},
 		{"COUNT_IF(", "$0", "countIf("},
 		{"DATEDIFF(?, ?)", "date_diff('day', $2, $1)", ""},
 		{"TIMESTAMPDIFF(YEAR, ?, ?)", "date_part('year', age($2, $1))", "age('year', $1, $2)"},

@@ -62,7 +62,7 @@ func TestBenchRivals(t *testing.T) {
 	for track, queries := range map[string]int{
 		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 90,
 		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25, "patients-size": 23,
-		"hospitals": 21,
+		"hospitals": 21, "analyst": 50, "analyst-tuned": 100,
 	} {
 		checkResult(t, results, track, queries)
 	}

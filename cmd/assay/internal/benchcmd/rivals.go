@@ -57,6 +57,10 @@ Tracks:
                any number of results, streamed into a table that is set up from a sample. An analyst
                opens dashboards, searches and counts a cohort, and again after a delivery and an
                opt-out; also with a tenth of the rows, to show the growth
+  analyst      an analyst asks 50 questions that have guided no tuning (G01 to G50) of such a table
+               with a year of four hospitals
+  analyst-tuned
+               the same with 100 questions that have (E01 to F50)
   hospitals    2,000 hospitals, most of them small, deliver into that table. An analyst asks 21
                ordinary questions (A01 to A21) during the last month's loads and after them, and a
                file is compared with ClickHouse's synced INSERT. 32 analysts open the pages of
@@ -80,7 +84,7 @@ and ratios are capped at 10 in means.`,
 		"tracks to run: "+strings.Join(contest.Tracks(), " ")+", or all")
 	fl.Int64Var(&f.cfg.Rows, "rows", 0,
 		"rows of data (default 2 million; wide 1, untuned and patients 8, groupby and join 10, cardinality 15;"+
-			" patients-size 30, hospitals 12; tpch and ssb by scale)")
+			" patients-size 30, analyst 4, hospitals 12; tpch and ssb by scale)")
 	fl.Float64Var(&f.cfg.Scale, "scale", 0, "scale factor for tpch and ssb; 1 is 6 million order lines (default 1)")
 	fl.Int64Var(&f.cfg.Keys, "keys", 0, "distinct keys in the cardinality track (default two thirds of the rows)")
 	shape := &f.cfg.Hospitals

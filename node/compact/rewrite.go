@@ -261,7 +261,7 @@ func (w *rewrite) addStatistics(ctx context.Context, seg *schema.Segment) bool {
 	}
 	file, _ := w.c.cfg.Store.Stats(ctx, seg) // without it, the rows are hashed
 	info, hasSameTypes := file.Find(seg.ID, w.table)
-	if hasSameTypes && info.Rows == seg.LiveRows() {
+	if hasSameTypes && info.SHA256 == seg.SHA256 && info.Rows == seg.LiveRows() {
 		w.input.AddStatistics(info)
 		return true
 	}

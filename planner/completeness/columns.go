@@ -1,11 +1,14 @@
 package completeness
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -88,7 +91,22 @@ func valueAt(at time.Time, t schema.Type) int64 {
 	return at.UnixMicro()
 }
 
-// timesIn returns the range of a DATE or TIMESTAMP within a period. Those who ask for January mean that of their zone.
+// timesIn returns the range of a DATE or TIMESTAMP within a period. Those who ask for January mean that of their zone,
+// or that of the table's, which the console converts to UTC by itself. So the range is what the two have in common.
+func (f *filter) timesIn(p *sources.Period, t schema.Type) schema.Bound {
+	if f.tableZone == nil {
+		name, _ := measure.ZoneOf(f.Snap, f.Scan.Table) // without one, the statement's stands in
+		zone, err := expr.Location(name)
+		if err != nil || zone == nil || zone.String() == "UTC" {
+			zone = cmp.Or(f.Zone, time.UTC)
+		}
+		f.tableZone = zone
+	}
+	own, table := timesIn(p, t, cmp.Or(f.Zone, time.UTC)), timesIn(p, t, f.tableZone)
+	own.Min.I, own.Max.I = max(own.Min.I, table.Min.I), min(own.Max.I, table.Max.I)
+	return own
+}
+
 func timesIn(p *sources.Period, t schema.Type, zone *time.Location) schema.Bound {
 	value := func(day time.Time) int64 {
 		if t.Kind != schema.Date {

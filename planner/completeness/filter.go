@@ -1,7 +1,6 @@
 package completeness
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -39,6 +38,7 @@ type filter struct {
 	attendance *sources.Attendance
 	roles      map[int]role // by the scan's ordinal
 	sample     []schema.Segment
+	tableZone  *time.Location // see timesIn
 }
 
 func (f *filter) narrow(sel *selection) {
@@ -151,7 +151,7 @@ func (f *filter) mayPass(term expr.Expr, source, period int) bool {
 			return only(f.attendance.Periods[period].Name), true
 		case r == inPeriod && period >= 0:
 			t := logical.ColumnField(f.Scan.Table, f.Scan.Columns[ordinal]).Type
-			return timesIn(&f.attendance.Periods[period], t, cmp.Or(f.Zone, time.UTC)), true
+			return f.timesIn(&f.attendance.Periods[period], t), true
 		}
 		return schema.Bound{}, false
 	}

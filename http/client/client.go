@@ -221,7 +221,7 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any, job
 	}
 	defer resp.Body.Close()
 
-	for _, text := range resp.Header.Values(api.WarningHeader) {
+	for _, text := range warningsIn(resp.Header) {
 		if c.OnWarning != nil {
 			c.OnWarning(text)
 		}

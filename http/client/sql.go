@@ -146,9 +146,9 @@ func copyResult(ctx context.Context, w io.Writer, resp *http.Response, hasRows b
 	}
 
 	totals := resp.Trailer // of a node that sends no footer
-	warnings := slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader))
+	warnings := slices.Concat(warningsIn(resp.Header), warningsIn(resp.Trailer))
 	if footer != nil {
-		totals, warnings = footer, footer.Values(api.WarningHeader)
+		totals, warnings = footer, warningsIn(footer)
 	} else if resp.Header.Get(api.StatusTrailer) != "" { // the result was complete before it was sent
 		totals = resp.Header
 	}

@@ -3,8 +3,11 @@ package server
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
@@ -22,14 +25,24 @@ func warningText(w planner.Warning) string {
 	return text
 }
 
-// headerText truncates and sanitizes s for use as a header value.
+// headerText truncates and sanitizes s for use as a header value. Letters beyond ASCII are percent-encoded.
 func headerText(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r < ' ' || r > '~' {
-			return '?'
+	const maxBytes = 1000
+	var text strings.Builder
+	for _, r := range s {
+		letter := string(r)
+		switch {
+		case unicode.IsControl(r) || r == utf8.RuneError:
+			letter = "?"
+		case r > unicode.MaxASCII:
+			letter = url.PathEscape(letter)
 		}
-		return r
-	}, s[:min(len(s), 1000)])
+		if text.Len()+len(letter) > maxBytes {
+			break
+		}
+		text.WriteString(letter)
+	}
+	return text.String()
 }
 
 func setWarnings(h http.Header, list []planner.Warning) {

@@ -168,9 +168,10 @@ func TestMailOfAnAlertHasOnlyItsTitleAndLink(t *testing.T) {
 	sim.pass(0)
 	sim.expectRuns("negative", "succeeded 1")
 
+	want := "Below zero https://assay.test/#/schedules?name=negative&run=" + sim.runs("negative")[0].ID
 	mails.mu.Lock()
 	defer mails.mu.Unlock()
-	if got := strings.Join(strings.Fields(mails.body), " "); got != "Below zero https://assay.test/#/schedules?name=negative" {
+	if got := strings.Join(strings.Fields(mails.body), " "); got != want {
 		t.Errorf("the mail says %q", got)
 	}
 }

@@ -101,6 +101,8 @@ func (sc scheduleCmd) addCommand() *cobra.Command {
 	fl.StringVar(&spec.Database, "database", "", "database of unqualified table names")
 	fl.StringVar(&spec.File, "file", "", "write the result to this path or URL on the server, within --export-roots")
 	fl.StringArrayVar(&spec.Notify, "notify", nil, "webhook URL or mail address to tell if the query returns rows")
+	fl.StringVar(&spec.OncePer, "once-per", "", "notify only of rows whose value in this column is new")
+	fl.BoolVar(&spec.SkipExisting, "skip-existing", false, "with --once-per, do not notify of today's rows")
 	fl.StringVar(&spec.Description, "description", "", "what the schedule is for")
 	fl.BoolVar(&spec.Paused, "paused", false, "start no runs until it is resumed")
 	retries := fl.Int("retries", 0, "further attempts after a failure (default 5, and 3 days' worth for a notice)")

@@ -33,8 +33,36 @@ type ScheduleSpec struct {
 	File     string   `json:"file,omitempty"`     // a URL with placeholders; its extension is the format
 	Notify   []string `json:"notify,omitempty"`   // webhook URLs and mail addresses
 
+	// OncePer names a column of the query. A notice then goes out only for a row whose value in it is new. With
+	// SkipExisting, the rows at the time of saving are not new.
+	OncePer      string `json:"once_per,omitempty"`
+	SkipExisting bool   `json:"skip_existing,omitempty"`
+
+	Layout *FileLayout `json:"layout,omitempty"` // of a File that is a spreadsheet
+
 	Retries *int `json:"retries,omitempty"` // after the first attempt; default 5
 	Paused  bool `json:"paused,omitempty"`
+}
+
+// FileLayout arranges a schedule's spreadsheet as the console arranges a download.
+type FileLayout struct {
+	Columns   []FileColumn `json:"columns,omitempty"`    // absent for the result's own
+	TrimZeros bool         `json:"trim_zeros,omitempty"` // decimals with over two places lose their trailing zeros
+	Notes     []FileNote   `json:"notes,omitempty"`      // a workbook lists them before its warnings
+	TimeZone  string       `json:"time_zone,omitempty"`  // default: the schedule's
+}
+
+// FileColumn is a column of a schedule's spreadsheet.
+type FileColumn struct {
+	Column  int               `json:"column"` // its position in the result, from 0
+	Heading string            `json:"heading"`
+	Names   map[string]string `json:"names,omitempty"` // written in place of the values, which are their keys
+}
+
+// FileNote says something about all rows of a file.
+type FileNote struct {
+	Code    string `json:"code"`
+	Message string `json:"message"`
 }
 
 // Schedule is a ScheduleSpec with its status.
@@ -72,6 +100,7 @@ type ScheduleRun struct {
 	Error     *ScheduleFailure `json:"error,omitempty"`
 
 	Rows     int64    `json:"rows"`               // returned or changed
+	NewRows  *int64   `json:"new_rows,omitempty"` // set with ScheduleSpec.OncePer
 	Warnings []string `json:"warnings,omitempty"` // the codes of the statement's warnings
 	File     string   `json:"file,omitempty"`
 	Notified int      `json:"notified,omitempty"` // destinations that have accepted the notice

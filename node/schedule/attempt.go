@@ -121,21 +121,35 @@ func (a *attempt) perform(ctx context.Context) error {
 		return a.compare(ctx)
 	}
 	if !a.run.Executed {
-		execute := a.execute
-		if a.def.Body.File != "" {
-			execute = a.export
-		}
-		if err := execute(ctx); err != nil || len(a.def.Body.Notify) == 0 || a.run.Rows == 0 {
-			return err
-		}
-
-		// From here on the notice is owed, even if the query would no longer return rows.
-		a.run.Executed = true
-		if err := a.save(ctx, nil); err != nil {
+		if err := a.runStatement(ctx); err != nil || !a.run.Executed {
 			return err
 		}
 	}
 	return a.notify(ctx)
+}
+
+// runStatement runs the statement or writes its file. If a notice is due, it records the run as executed. From then on
+// the notice is owed, even if the query would no longer return rows.
+func (a *attempt) runStatement(ctx context.Context) (err error) {
+	spec := &a.def.Body
+	switch {
+	case spec.File != "":
+		err = a.export(ctx)
+	case spec.OncePer == "":
+		err = a.execute(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	if spec.OncePer != "" {
+		return a.findNew(ctx)
+	}
+
+	if len(spec.Notify) == 0 || a.run.Rows == 0 {
+		return nil
+	}
+	a.run.Executed = true
+	return a.save(ctx, nil)
 }
 
 func (a *attempt) request() *planner.Request {
@@ -207,7 +221,7 @@ func (a *attempt) message() notice.Notice {
 	}
 
 	name, due := a.def.Name, a.run.DueAt.Format(time.RFC3339)
-	link := a.cfg.PublicURL + "/#/schedules?name=" + name
+	link := a.cfg.PublicURL + "/#/schedules?name=" + name + "&run=" + a.run.ID
 	n := notice.Notice{
 		ID: a.run.ID, Time: a.run.DueAt,
 		Subject: "Assay: " + name + " found rows",

@@ -11,6 +11,9 @@
 // attempt can safely be repeated: a statement has the run's ID as its idempotency key, a file is created only if it is
 // absent, and a notice carries the ID.
 //
+// A schedule that tells of each row once has a second record, with short hashes of the keys that its last run found
+// (seen.go). It changes in the write that makes the notice owed. A notice links to a [Finding].
+//
 // A materialized view needs no such record. The catalog says that it is behind until a refresh commits.
 //
 // [Scheduler.Run] starts one goroutine for each attempt and waits for them. The methods in manage.go work on any node.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -95,8 +96,18 @@ func (a *attempt) encodeResult(ctx context.Context, spool *os.File, l location) 
 	}
 	defer res.Close()
 
+	if err := a.def.Body.checkColumns(res.Fields); err != nil { // the table may have changed
+		return err
+	}
+
 	done := res.Transfer()
 	options := encode.Options{Zone: res.Zone, TempDir: a.cfg.TempDir}
+	if layout := a.def.Body.Layout; layout != nil && l.format.TakesLayout() {
+		options.Layout, options.Defuse = &layout.Layout, true
+		if layout.TimeZone != "" {
+			options.Zone, _ = expr.Location(layout.TimeZone) // Check has found it
+		}
+	}
 	a.run.Rows, err = encode.WriteAll(ctx, spool, res, l.format, options)
 	a.keepWarnings(res)
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/calendar"
@@ -74,17 +75,42 @@ func (s *Scheduler) Put(
 		return View{}, false, err
 	}
 
-	check := func(ctx context.Context) (access.StudyRef, error) { return s.Check(ctx, &spec) }
-	options.Study, err = s.definitions.TryAsOwner(ctx, name, options.Owner, check)
+	var existing *seenRows
+	isSameQuery := missing == nil && old.Body.queryChecksum() == spec.queryChecksum()
+	check := func(ctx context.Context) (access.StudyRef, error) {
+		study, err := s.Check(ctx, &spec)
+		if err == nil && spec.SkipExisting && !isSameQuery {
+			existing, err = s.existingRows(ctx, &spec)
+		}
+		return study, err
+	}
+	options.Study, err = s.definitions.TryAsOwner(ctx, name, options, check)
 	if err != nil {
+		return View{}, false, err
+	}
+	if err := s.raiseLevelFor(ctx, &spec); err != nil {
 		return View{}, false, err
 	}
 
 	d, created, err := s.definitions.Put(ctx, name, spec, options)
-	if err == nil {
-		err = s.advance(ctx, d.DefinitionRef)
+	if err != nil {
+		return s.viewOf(&d), created, err
 	}
+	err = s.update(ctx, d.DefinitionRef, func(_ *definition, p *progress) error {
+		if existing != nil {
+			p.also = []catalog.Record{existing.record(d.ID)}
+		}
+		return nil
+	})
 	return s.viewOf(&d), created, err
+}
+
+// raiseLevelFor keeps a node of version 0.6 from meeting a spec that it cannot decode.
+func (s *Scheduler) raiseLevelFor(ctx context.Context, spec *Spec) error {
+	if spec.OncePer == "" && spec.Layout == nil || s.cfg.Catalog.Snapshot().Level().Covers(catalog.LevelSeven) {
+		return nil
+	}
+	return s.access.Write(ctx, &catalog.WriteRecords{Put: []catalog.Record{new(seenRows).record("level")}})
 }
 
 // Get returns a schedule.

@@ -15,12 +15,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// The kinds of catalog record. Progress is stored by the definition's ID, and ended runs by historyKey.
+// The kinds of catalog record. Progress and seen rows are stored by the definition's ID, and ended runs by historyKey.
 const (
 	definitionKind access.DefinitionKind = "schedule"
 
 	progressKind = catalog.ScheduleStateKind
 	historyKind  = catalog.ScheduleRunKind
+	seenKind     = catalog.ScheduleSeenKind
 )
 
 // Limits for each schedule. Every node holds the records in memory.
@@ -40,6 +41,8 @@ type progress struct {
 	Open    []openRun `json:"open,omitempty"`    // oldest first
 	Last    *Run      `json:"last,omitempty"`    // the one that ended last
 	Files   []string  `json:"files,omitempty"`   // digests of the names that it may replace, oldest first
+
+	also []catalog.Record // are written with it
 }
 
 // openRun is a run with what its next attempt must know of the earlier ones.
@@ -136,15 +139,15 @@ func (s *Scheduler) tryUpdate(
 	if err := change(&d, &p); err != nil {
 		return err
 	}
-	history := p.archive(snap, d.ID)
+	others := append(p.archive(snap, d.ID), p.also...)
 	body := encodeRecord(p)
-	if body == stored {
+	if body == stored && len(p.also) == 0 {
 		return nil
 	}
 
 	kind := definitionKind.RecordKind()
 	return s.access.Write(ctx, &catalog.WriteRecords{
-		Put:      append(history, catalog.Record{Kind: progressKind, Name: d.ID, Body: body}),
+		Put:      append(others, catalog.Record{Kind: progressKind, Name: d.ID, Body: body}),
 		Expect:   []catalog.Record{{Kind: progressKind, Name: d.ID, Body: stored}},
 		Versions: []catalog.KindVersion{{Kind: kind, Version: snap.Records(kind).Version()}},
 	})
@@ -181,7 +184,11 @@ func (p *progress) archive(snap *catalog.Snapshot, id string) (writes []catalog.
 // forget deletes the records of a schedule that was deleted.
 func (s *Scheduler) forget(ctx context.Context, id string) error {
 	cmd := &catalog.WriteRecords{Put: []catalog.Record{{Kind: progressKind, Name: id}}}
-	for key := range s.cfg.Catalog.Snapshot().Records(historyKind).Prefix(id + "/") {
+	snap := s.cfg.Catalog.Snapshot()
+	if _, exists := snap.Records(seenKind).Get(id); exists {
+		cmd.Put = append(cmd.Put, catalog.Record{Kind: seenKind, Name: id})
+	}
+	for key := range snap.Records(historyKind).Prefix(id + "/") {
 		cmd.Put = append(cmd.Put, catalog.Record{Kind: historyKind, Name: key})
 	}
 	return s.access.Write(ctx, cmd)

@@ -47,6 +47,7 @@ type Run struct {
 	Error     *Failure  `json:"error,omitempty"`
 
 	Rows     int64    `json:"rows"`               // returned or changed
+	NewRows  *int64   `json:"new_rows,omitempty"` // set with Spec.OncePer
 	Warnings []string `json:"warnings,omitempty"` // the codes of the statement's warnings
 	File     string   `json:"file,omitempty"`
 	Notified int      `json:"notified,omitempty"` // destinations that have accepted the notice

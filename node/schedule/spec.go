@@ -8,14 +8,18 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Spec says when a schedule is due and what it does. It has exactly one of Cron, OnDelivery, OnPeriodComplete,
@@ -46,8 +50,21 @@ type Spec struct {
 	File     string   `json:"file,omitempty"`     // a URL with placeholders; its extension is the format
 	Notify   []string `json:"notify,omitempty"`   // webhook URLs and mail addresses
 
+	// OncePer names a column of the query. A notice then goes out only for a row whose value in it is new: the run
+	// before has found no such row, or fewer. With SkipExisting, the rows at the time of saving are not new.
+	OncePer      string `json:"once_per,omitempty"`
+	SkipExisting bool   `json:"skip_existing,omitempty"`
+
+	Layout *Layout `json:"layout,omitempty"` // of a File that is a spreadsheet
+
 	Retries *int `json:"retries,omitempty"` // after the first attempt; default 5
 	Paused  bool `json:"paused,omitempty"`
+}
+
+// Layout arranges a file as the console arranges a download.
+type Layout struct {
+	encode.Layout
+	TimeZone string `json:"time_zone,omitempty"` // of its times; default: the schedule's
 }
 
 type definition = saved.Definition[Spec]
@@ -57,7 +74,7 @@ const (
 	defaultRetries  = 5
 	maxRetries      = 100
 	maxDestinations = 20
-	maxTitleBytes   = 300
+	maxTitleLength  = 300 // characters
 )
 
 func (s *Spec) retries() int { return *cmp.Or(s.Retries, new(defaultRetries)) }
@@ -102,8 +119,12 @@ func (s *Scheduler) Check(ctx context.Context, spec *Spec) (access.StudyRef, err
 		return "", errBadSpec("retries must be 0 to %d", maxRetries)
 	case len(spec.Notify) > maxDestinations:
 		return "", errBadSpec("notify may list %d destinations", maxDestinations)
-	case len(spec.Title) > maxTitleBytes || strings.ContainsFunc(spec.Title, unicode.IsControl):
-		return "", errBadSpec("a title is one line of at most %d bytes", maxTitleBytes)
+	case utf8.RuneCountInString(spec.Title) > maxTitleLength || strings.ContainsFunc(spec.Title, unicode.IsControl):
+		return "", errBadSpec("a title is one line of at most %d characters", maxTitleLength)
+	case spec.SkipExisting && spec.OncePer == "":
+		return "", errBadSpec("skip_existing needs once_per")
+	case spec.OncePer != "" && (spec.SQL == "" || spec.uses("source") || spec.uses("period")):
+		return "", errBadSpec("once_per needs a query of all hospitals and periods, without :source and :period")
 	}
 	if err := s.checkTrigger(ctx, spec); err != nil {
 		return "", err
@@ -136,7 +157,38 @@ func (s *Scheduler) Check(ctx context.Context, spec *Spec) (access.StudyRef, err
 	if err != nil {
 		return "", err
 	}
-	return res.Study, res.Close()
+	return res.Study, cmp.Or(spec.checkColumns(res.Fields), res.Close())
+}
+
+// checkColumns checks what the spec says about the columns of its query.
+func (s *Spec) checkColumns(fields []batch.Field) error {
+	if s.OncePer != "" {
+		if _, err := s.keyColumn(fields); err != nil {
+			return err
+		}
+	}
+	if s.Layout == nil {
+		return nil
+	}
+	if _, err := expr.Location(s.Layout.TimeZone); err != nil {
+		return errBadSpec("the layout's time_zone %.70q is not known", s.Layout.TimeZone)
+	}
+	return s.Layout.Check(len(fields))
+}
+
+// Triggers lists those of cron, on_delivery and on_period_complete by which the caller can run a query of a table.
+func (s *Scheduler) Triggers(ctx context.Context, t *schema.Table) []string {
+	triggers := []string{"cron"}
+	if t.Reference || t.Summary || t.Release || t.IsAttached() {
+		return triggers
+	}
+	if s.checkTrigger(ctx, &Spec{OnDelivery: t.Name}) == nil {
+		triggers = append(triggers, "on_delivery")
+	}
+	if s.checkTrigger(ctx, &Spec{OnPeriodComplete: t.Name}) == nil {
+		triggers = append(triggers, "on_period_complete")
+	}
+	return triggers
 }
 
 func (s *Scheduler) checkTrigger(ctx context.Context, spec *Spec) error {
@@ -187,8 +239,8 @@ func (s *Spec) checkStatement() error {
 	}
 
 	switch {
-	case s.File != "" || len(s.Notify) > 0:
-		return errBadSpec("file and notify need a query")
+	case s.File != "" || len(s.Notify) > 0 || s.OncePer != "":
+		return errBadSpec("file, notify and once_per need a query")
 	case s.OnDelivery != "" && strings.EqualFold(writes, s.table()):
 		return errBadSpec("the statement changes %s, so each run would start another", s.table())
 	}

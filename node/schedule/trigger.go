@@ -138,6 +138,18 @@ func (t trigger) followClock() error {
 	return nil
 }
 
+// visibleSources returns a test for the sources whose deliveries the owner may follow. A reader under opt-outs may
+// learn that files have arrived, but not which hospital and period an unexpected one has: it might consist of one
+// hidden patient's rows. That is enough unless the run hands those on, or mails the hospitals.
+func (t trigger) visibleSources(table *schema.Table) func(source string) bool {
+	s := t.spec
+	namesSlot := s.OnDelivery != "" && (s.uses("source") || s.uses("period"))
+	if namesSlot || s.Remind != "" || s.Compare != "" {
+		return t.rights.CoverageFilter(table)
+	}
+	return t.rights.AttendanceFilter(table)
+}
+
 // watched returns the trigger's table, unless the owner could never learn of a delivery to it.
 func (t trigger) watched() (*schema.Table, error) {
 	table, err := permit.New(t.rights, t.snap).Table(t.spec.table())
@@ -149,7 +161,7 @@ func (t trigger) watched() (*schema.Table, error) {
 	for _, g := range t.rights.Grants([]*schema.Table{table}) {
 		codes = append(codes, g.Sources...)
 	}
-	if !slices.ContainsFunc(codes, t.rights.CoverageFilter(table)) {
+	if !slices.ContainsFunc(codes, t.visibleSources(table)) {
 		return nil, errHiddenDeliveries(table)
 	}
 	return table, nil
@@ -178,7 +190,7 @@ func (t trigger) followDeliveries() error {
 		return err
 	}
 
-	sees := t.rights.CoverageFilter(table)
+	sees, inDetail := t.visibleSources(table), t.rights.CoverageFilter(table)
 	perSource, perPeriod := t.spec.uses("source"), t.spec.uses("period")
 	for _, e := range t.events(table) {
 		period, source, _ := strings.Cut(e.Slot, "\x00")
@@ -189,7 +201,11 @@ func (t trigger) followDeliveries() error {
 			if !t.hasRoom() {
 				break
 			}
-			t.enqueue(Run{Trigger: byDelivery, DueAt: t.now, Source: source, Period: period})
+			run := Run{Trigger: byDelivery, DueAt: t.now}
+			if inDetail(source) {
+				run.Source, run.Period = source, period
+			}
+			t.enqueue(run)
 		}
 		t.Cursor.Seen = e
 	}
@@ -275,7 +291,7 @@ func (t trigger) expectation(table *schema.Table) (*coverage.Expectation, error)
 			WithHint("list them with PUT /v1/tables/%s/expectations", table.Name)
 	}
 
-	sees := t.rights.CoverageFilter(table)
+	sees := t.visibleSources(table)
 	if slices.ContainsFunc(expected.Sources, func(source string) bool { return !sees(source) }) {
 		return nil, errHiddenDeliveries(table)
 	}

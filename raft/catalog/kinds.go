@@ -93,6 +93,7 @@ const (
 	ErasureSweptKind    = "erasure-swept"
 	ScheduleStateKind   = "schedule-progress"
 	ScheduleRunKind     = "schedule-run"
+	ScheduleSeenKind    = "schedule-seen"
 	InboxStateKind      = "inbox-state"
 	InboxObjectKind     = "inbox-object"
 	InboxWithdrawnKind  = "inbox-withdrawn"
@@ -181,6 +182,7 @@ var kinds = []Kind{
 	{Name: RollupStartKind, Class: State, Level: LevelSix},
 	{Name: ScheduleStateKind, Class: State, Level: LevelFailClosed},
 	{Name: ScheduleRunKind, Class: State, Level: LevelFailClosed},
+	{Name: ScheduleSeenKind, Class: State, Level: LevelSeven}, // precedes each schedule that 0.6 cannot decode
 	{Name: InboxStateKind, Class: State, Level: LevelKinds},
 	{Name: InboxObjectKind, Class: State, Level: LevelKinds},
 	{Name: InboxWithdrawnKind, Class: State, Level: LevelKinds},

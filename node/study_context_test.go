@@ -55,7 +55,7 @@ func (s site) in(name string) site {
 func (s site) putEndpoint(name, sql string) error {
 	store, body := saved.Endpoints(s.node.NewAccessStore()), savedjson.Endpoint{SQL: sql, RunAs: savedjson.RunAsOwner}
 	check := func(ctx context.Context) (access.StudyRef, error) { return endpoint.Check(ctx, s.node.Engine(), &body) }
-	ref, err := store.TryAsOwner(s.ctx, name, "", check)
+	ref, err := store.TryAsOwner(s.ctx, name, saved.PutOptions{}, check)
 	if err == nil {
 		_, _, err = store.Put(s.ctx, name, body, saved.PutOptions{Study: ref})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -202,5 +203,46 @@ func TestReviewPointsOutTheKey(t *testing.T) {
 		if got := fmt.Sprint(review.Tables[0].Key); got != want {
 			t.Errorf("with the column %s, the key is %s", column, got)
 		}
+	}
+}
+
+func TestStudyKeepsItsPatientsForItsCohort(t *testing.T) {
+	s, spec := openSite(t, nil).withStudy("(patient) PER SOURCE")
+	s.deliver("labs", "H1", "2025-06", "patient,test,value\nP1,K,4\nP2,K,5\n")
+	s.deliver("labs", "H2", "2025-06", "patient,test,value\nP3,K,4\n")
+	spec.From, spec.To = "2025-06", "2025-06" // in which nobody has the glucose result of the criterion
+	dana := s.as("dana")
+	dana.apply(spec)
+	s.must(s.as("stella").approve())
+
+	own, err := dana.studies().QueriesFor(dana.ctx, *spec.Cohort, "labs")
+	s.must(err)
+	dana.expect("SELECT COUNT(*) FROM ("+own.SQL+") AS cohort", "2", "")
+
+	other := cohort.Cohort{Criteria: []cohort.Criterion{{Table: "labs", Tests: []string{"GLU", "NA"}}}}
+	if q, err := dana.studies().QueriesFor(dana.ctx, other, "labs"); err != nil || q.WholeStudy || !own.WholeStudy {
+		t.Errorf("%+v, %v", q, err)
+	}
+}
+
+func TestApplicationIsCheckedWhenItIsSent(t *testing.T) {
+	s, spec := openSite(t, nil).withStudy("(patient) PER SOURCE")
+	dana := s.as("dana")
+	past, elsewhere := spec, spec
+	past.End, elsewhere.Hospitals = "2020-01-01", []string{"H1", "Nowhere"}
+	for _, bad := range []study.Spec{past, elsewhere} {
+		_, err := dana.studies().Put(dana.ctx, "other", bad, study.PutOptions{})
+		s.expectCode(err, "bad-study")
+	}
+
+	for user, want := range map[string]int{"dana": 2, "h1": 0} {
+		if list, err := s.studies().Hospitals(s.as(user).ctx); len(list) != want || err != nil {
+			t.Errorf("%s is offered %v, %v", user, list, err)
+		}
+	}
+
+	s.sql("DROP USER mo", "CREATE USER mo")
+	if v, err := dana.studies().Get(dana.ctx, "g"); err != nil || len(v.Members) != 1 {
+		t.Errorf("the members are %v, %v", v.Members, err)
 	}
 }

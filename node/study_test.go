@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -179,6 +180,10 @@ func TestSlipsBesideAStudy(t *testing.T) {
 
 	s.sql("DROP USER mo", "CREATE USER mo")
 	shown, _ := s.studies().Get(dana.ctx, "g")
+	if slices.Contains(shown.Members, "mo") {
+		t.Error("a deleted user is shown as a member")
+	}
+	shown.Members = append(shown.Members, "mo")
 	dana.apply(shown.Spec)
 	s.must(sam.approve())
 	s.as("mo").expect(rowsBySource, "H1,3", "")

@@ -24,6 +24,7 @@ import (
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/node/notice"
+	"github.com/assaydb/assay/node/optout"
 	"github.com/assaydb/assay/node/rollups"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
@@ -50,6 +51,8 @@ type Engine interface {
 
 // Loader loads files and manages the resulting deliveries. It is safe for concurrent use.
 type Loader interface {
+	optout.Loader
+
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
 	Versions(ctx context.Context, table string, of keys.VersionsRequest) (*keys.Versions, error)
 	AfterMoves(ctx context.Context, delivery schema.ID) schema.ID
@@ -232,6 +235,8 @@ type Schedules interface {
 	SetComparison(ctx context.Context, t *schema.Table, on bool) error
 	// Runs lists the waiting runs and the history, newest first.
 	Runs(ctx context.Context, name string) ([]schedule.Run, error)
+	Finding(ctx context.Context, name, runID string) (schedule.Finding, error)
+	Triggers(ctx context.Context, t *schema.Table) []string
 	// Metric returns a count; handle_schedules.go lists the names.
 	Metric(what string) float64
 }

@@ -28,11 +28,11 @@ type cohortHandlers struct {
 type cohortResponse struct {
 	Name string `json:"name,omitempty"`
 	cohort.Cohort
-	Owner          string   `json:"owner,omitempty"`
-	Version        uint64   `json:"version,omitempty"`
-	Editable       bool     `json:"editable,omitempty"`
-	SharedWith     []string `json:"shared_with,omitempty"` // only for whoever may edit it
-	cohort.Queries          // for the table that the request names
+	Owner         string   `json:"owner,omitempty"`
+	Version       uint64   `json:"version,omitempty"`
+	Editable      bool     `json:"editable,omitempty"`
+	SharedWith    []string `json:"shared_with,omitempty"` // only for whoever may edit it
+	study.Queries          // for the table that the request names
 }
 
 // patientRequest is a body, so that no identifier is in a URL.
@@ -112,7 +112,7 @@ func (h cohortHandlers) routes() []route {
 			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    []string{"table"},
 			request:   jsonBody[cohortResponse](),
-			responses: okJSON[cohort.Queries]("the SQL"),
+			responses: okJSON[study.Queries]("the SQL"),
 		},
 		{
 			method: "POST", path: "/v1/cohorts/{name}/release", handle: h.release,
@@ -163,7 +163,7 @@ func (h cohortHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	}
 	shown := showCohort(r, d)
 	if table := paramsOf(r).text("table"); table != "" {
-		if shown.Queries, err = readerOf(r, h.catalog).QueriesFor(d.Body, table); err != nil {
+		if shown.Queries, err = h.studies(r).QueriesFor(r.Context(), d.Body, table); err != nil {
 			return err
 		}
 	}
@@ -217,7 +217,7 @@ func (h cohortHandlers) queries(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &body); err != nil {
 		return err
 	}
-	queries, err := readerOf(r, h.catalog).QueriesFor(body.Cohort, paramsOf(r).text("table"))
+	queries, err := h.studies(r).QueriesFor(r.Context(), body.Cohort, paramsOf(r).text("table"))
 	if err != nil {
 		return err
 	}

@@ -143,7 +143,7 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 func (h endpointHandlers) check(r *http.Request, e *savedjson.Endpoint) (access.StudyRef, error) {
 	check := func(ctx context.Context) (access.StudyRef, error) { return endpoint.Check(ctx, h.sql.engine, e) }
 	if e.RunAs == savedjson.RunAsOwner {
-		return h.store.TryAsOwner(r.Context(), r.PathValue("name"), namedOwner(r), check)
+		return h.store.TryAsOwner(r.Context(), r.PathValue("name"), putOptionsOf(r), check)
 	}
 	_, err := check(r.Context())
 	return "", err

@@ -82,14 +82,17 @@ func (h ownerHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 	o.Database = h.catalog.Snapshot().DatabaseOf(o.Name)
 
-	res, err := h.engine.Query(r.Context(), &planner.Request{
-		SQL: o.AlterOwner(change.Owner), IfMatch: preconditionOf(r).IfMatch, Detached: true,
-	})
+	warnings, err := h.alterOwner(r, o, change.Owner, preconditionOf(r).IfMatch)
+	setWarnings(w.Header(), warnings)
+	return writeDone(w, err)
+}
+
+func (h ownerHandlers) alterOwner(r *http.Request, o saved.Object, owner, ifMatch string) ([]planner.Warning, error) {
+	res, err := h.engine.Query(r.Context(), &planner.Request{SQL: o.AlterOwner(owner), IfMatch: ifMatch, Detached: true})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	setWarnings(w.Header(), res.Warnings)
-	return writeDone(w, res.Close())
+	return res.Warnings, res.Close()
 }
 
 // withOwnerParameter lets an administrator save an object for a user, so that it never has other rights than theirs.

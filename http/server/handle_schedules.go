@@ -15,7 +15,14 @@ import (
 )
 
 // scheduleHandlers serves schedules and their runs.
-type scheduleHandlers struct{ schedules Schedules }
+type scheduleHandlers struct {
+	schedules Schedules
+	catalog   Catalog
+}
+
+type triggersResponse struct {
+	Triggers []string `json:"triggers"` // cron, on_delivery, on_period_complete
+}
 
 func (h scheduleHandlers) routes() []route {
 	return append([]route{
@@ -104,6 +111,22 @@ func (h scheduleHandlers) runRoutes() []route {
 			request:   noBody(),
 			responses: okJSON[schedule.Run]("the run"),
 		},
+		{
+			method: "GET", path: "/v1/schedules/{name}/runs/{id}/finding", handle: h.finding,
+			id: "getScheduleFinding", tag: "schedules",
+			summary: "Get the query to which a notice links, and the keys of the new rows that the caller reads",
+			rule:    gate.Needs(access.Select), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[schedule.Finding]("what the run has found"),
+		},
+		{
+			method: "GET", path: "/v1/tables/{t}/triggers", handle: h.triggers,
+			id: "listTableTriggers", tag: "schedules",
+			summary: "List the triggers by which the caller can schedule a query of a table",
+			rule:    gate.Needs(access.Select), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[triggersResponse]("the names of the triggers"),
+		},
 	}
 }
 
@@ -187,6 +210,22 @@ func (h scheduleHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.NotFound, "unknown-run", "the schedule's history has no run %.70q", r.PathValue("id"))
 	}
 	return writeJSON(w, http.StatusOK, runs[i])
+}
+
+func (h scheduleHandlers) finding(w http.ResponseWriter, r *http.Request) error {
+	finding, err := h.schedules.Finding(r.Context(), r.PathValue("name"), r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, finding)
+}
+
+func (h scheduleHandlers) triggers(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, triggersResponse{h.schedules.Triggers(r.Context(), t)})
 }
 
 func (m *metrics) registerScheduleMetrics(s Schedules) {

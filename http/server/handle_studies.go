@@ -34,6 +34,15 @@ type studyApplicant struct {
 func (h studyHandlers) routes() []route {
 	return []route{
 		{
+			method: "GET", path: "/v1/hospital-names", handle: h.hospitals,
+			id: "listHospitalNames", tag: "studies",
+			summary: "List the codes and names of the hospitals, for applicants and auditors",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[study.Hospital]]("a page of hospitals"),
+		},
+		{
 			method: "GET", path: "/v1/studies", handle: h.list,
 			id: "listStudies", tag: "studies",
 			summary: "List the studies that concern the caller or its hospital",
@@ -291,4 +300,12 @@ func (h studyHandlers) putRules(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return h.getRules(w, r)
+}
+
+func (h studyHandlers) hospitals(w http.ResponseWriter, r *http.Request) error {
+	list, err := h.studies(r).Hospitals(r.Context())
+	if err != nil {
+		return err
+	}
+	return writePage(w, r, slices.Values(list), func(each study.Hospital) string { return each.Source }, asIs)
 }

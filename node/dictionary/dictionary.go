@@ -117,10 +117,9 @@ func (d Dictionary) Entry(ctx context.Context, name string) (Table, error) {
 	if readsAll || !d.FindsOpen(t) {
 		err = d.addTests(ctx, &entry, t, "")
 	} else if t.HasSubject() { // without one, nothing says what is rare
-		platform := platformPrincipal()
-		d.Rights = d.Rights.Policy().For(platform)
+		d.Rights = d.Rights.Policy().For(platformPrincipal())
 		enough := fmt.Sprintf("HAVING COUNT(DISTINCT _subject) >= %d", minPatients)
-		err = d.addTests(access.WithPrincipal(ctx, platform), &entry, t, enough)
+		err = d.addTests(asPlatform(ctx), &entry, t, enough)
 	}
 	if err == nil {
 		err = caller.addListedNames(ctx, &entry)

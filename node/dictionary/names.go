@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -27,6 +28,11 @@ func platformPrincipal() access.Principal {
 	p := access.Unrestricted("dictionary")
 	p.Delegate = true
 	return p
+}
+
+// asPlatform marks the reads in the audit log, so that they are not taken for those of a user called "dictionary".
+func asPlatform(ctx context.Context) context.Context {
+	return audit.WithProtocol(access.WithPrincipal(ctx, platformPrincipal()), "dictionary", "")
 }
 
 // addListedNames gives the tests of a table without a column of names those of the reference table that knows the most
@@ -82,7 +88,7 @@ func (d Dictionary) readNames(
 	ctx context.Context, list *schema.Table, code, name string, tests []Test,
 ) (map[string]string, error) {
 	if !d.Rights.Table(list).Readable { // whoever reads a part of it keeps their masks and policies
-		ctx = access.WithPrincipal(ctx, platformPrincipal())
+		ctx = asPlatform(ctx)
 	}
 	var codes []any
 	for _, test := range tests {

@@ -71,11 +71,33 @@ func (s Studies) Put(ctx context.Context, name string, spec Spec, options PutOpt
 		if err := cmp.Or(c.checkVersion(options.Version), err); err != nil {
 			return err
 		}
+		if err := c.checkApprovable(next); err != nil {
+			return err
+		}
 		return c.revise(next)
 	})
 
 	err := s.Access.Update(ctx, edit)
 	return created, err
+}
+
+// checkApprovable refuses at once what the steward would have to. A running study may move its end into the past, which
+// ends it. An administrator may be restoring definitions, before the hospitals have delivered or after a study's end.
+func (c *change) checkApprovable(spec *Spec) error {
+	if c.administers() {
+		return nil
+	}
+	if !c.isRunning() && !time.Now().Before(spec.end()) {
+		return errBad("the study would end on %s, which has passed", spec.End).WithHint("choose a day in the future")
+	}
+	unknown := spec.unknownHospitals(c.Reader)
+	if c.Approved != nil {
+		unknown = slices.DeleteFunc(unknown, func(code string) bool { return slices.Contains(c.Approved.Hospitals, code) })
+	}
+	if len(unknown) > 0 {
+		return errBad("there is no hospital %s", listed(unknown)).WithHint("choose among those that the platform has")
+	}
+	return nil
 }
 
 func (c *change) isUnchanged(spec Spec) bool {

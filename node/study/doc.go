@@ -13,6 +13,7 @@
 //	rules.go     the demand for consent; reconcile.go applies decisions that release 0.4 has left undone
 //	agenda.go    what awaits stewards, members and hospitals
 //	cohort.go    counting a cohort, also as a release; count.go takes many counts with one statement
+//	queries.go   the SQL for a cohort's patients, which within its own study are all; hospitals.go names the hospitals
 //	extract.go   the extracts of a study; keep.go makes one, and download.go sends it
 //	task.go      reviews, counts, approvals and extracts, in a request or as jobs; worker.go retries and clears up
 //

@@ -117,11 +117,13 @@ func (o opened) view() View {
 		Name: o.Name, Spec: latest.Spec, Version: o.Version, Applicant: o.Applicant.Name, Decision: latest.Decision,
 		NeedsConsent: o.needsConsent(), Answers: o.answers(), State: o.state(),
 	}
+	v.Members = o.presentMembers(latest)
 	if o.HasDatabase {
 		v.Database = o.database()
 	}
 	if o.Applied != nil && o.isRunning() {
 		v.InForce = new(o.Approved.Spec)
+		v.InForce.Members = o.presentMembers(o.Approved)
 	}
 	if o.isInsider() && o.isRunning() {
 		v.Lost, v.Closed = o.lost(), o.closedTables()
@@ -145,6 +147,14 @@ func (o opened) view() View {
 	}
 	slices.Sort(v.May)
 	return v
+}
+
+// presentMembers leaves out the users who were deleted. A later user of the same name is no member.
+func (o opened) presentMembers(v *revision) []string {
+	return slices.DeleteFunc(slices.Clone(v.Members), func(name string) bool {
+		u, exists := o.Rights.Policy().User(name)
+		return !exists || !slices.Contains(v.MemberIDs, u.ID)
+	})
 }
 
 func (o opened) state() string {

@@ -126,7 +126,7 @@ func (s *Survey) addDropped(t *schema.Table) {
 // describe returns what a part shows of a table.
 func (s *Survey) describe(t *schema.Table, p access.Part) Row {
 	r := Row{
-		Through: p.Through, Way: "grant", Object: t.Name, Identifier: identifierIn(t, p), OptOuts: optOutsIn(p),
+		Through: p.Through, Way: "grant", Object: t.Name, Identifier: IdentifierIn(t, p), OptOuts: optOutsIn(p),
 		Columns: columnsIn(t, p), Rows: rowsIn(p),
 	}
 	copiedMerged := r.Identifier == pseudonym && t.Subject.IsPseudonymous() && t.Subject.PerSource
@@ -197,7 +197,8 @@ func (s *Survey) describeRefresh(t *schema.Table, r *Row) {
 	}
 }
 
-func identifierIn(t *schema.Table, p access.Part) string {
+// IdentifierIn says how a part shows the patients of a table: clear, shortened, pseudonym or none.
+func IdentifierIn(t *schema.Table, p access.Part) string {
 	id := t.Subject.Column
 	switch how := p.Masks[id].Method; {
 	case t.OptOutList, t.Untraced && (t.Carries(id) || !t.Subject.IsPseudonymous()): // in doubt

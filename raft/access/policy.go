@@ -14,6 +14,8 @@ import (
 
 // Policy is one version of the access rules. Neither it nor anything that it returns may be modified.
 type Policy struct {
+	clock time.Time // zero for the present; see At
+
 	epoch, version uint64
 	damage         error // a record is damaged or unknown, so no user has any right
 
@@ -66,6 +68,21 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 	}
 	p.buildIndexes()
 	return p
+}
+
+// At returns the policy of a snapshot, with its rights ending as they would have at an earlier time. It shares what is
+// unchanged with p. It is for reports, never for decisions.
+func (p *Policy) At(snap *catalog.Snapshot, at time.Time) (*Policy, error) {
+	earlier := loadPolicy(snap, p)
+	earlier.clock = at
+	return earlier, earlier.damage
+}
+
+func (p *Policy) now() time.Time {
+	if p.clock.IsZero() {
+		return time.Now()
+	}
+	return p.clock
 }
 
 // checkKinds fails if a record belongs to no collection. It may be a restriction of a later release.

@@ -43,7 +43,7 @@ func (p *Policy) For(principal Principal) *Rights {
 		return p.forStudy(principal)
 	}
 
-	r := &Rights{policy: p, principal: principal, at: time.Now()}
+	r := &Rights{policy: p, principal: principal, at: p.now()}
 	if principal.unrestricted || principal.open && !p.HasUsers() {
 		r.activate(Administrator)
 	} else if role := p.StudyOf(principal.study); role != nil && !hasEnded(role.Study.End, r.at) && p.damage == nil {

@@ -57,12 +57,12 @@ func (p *Policy) HasEnded(ref StudyRef) bool {
 		return false
 	}
 	role := p.StudyOf(ref.Role())
-	return role == nil || role.Study.Ref() != ref || hasEnded(role.Study.End, time.Now())
+	return role == nil || role.Study.Ref() != ref || hasEnded(role.Study.End, p.now())
 }
 
 // forStudy is For with Principal.Study. Such a principal has no rights at all once the study or its membership ends.
 func (p *Policy) forStudy(principal Principal) *Rights {
-	r := &Rights{policy: p, principal: principal, at: time.Now()}
+	r := &Rights{policy: p, principal: principal, at: p.now()}
 	principal.Study = NoStudy
 	outside := p.For(principal)
 	if !outside.active || p.HasEnded(r.principal.Study) {

@@ -78,16 +78,18 @@ func (s Definitions[B]) Put(
 	return typed[B](d), created, err
 }
 
-// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. owner is
-// PutOptions.Owner, and the result is PutOptions.Study.
-func (s Definitions[B]) TryAsOwner(ctx context.Context, name, owner string, check Check) (access.StudyRef, error) {
-	return s.core().tryAsOwner(ctx, name, owner, check)
+// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. The
+// result is PutOptions.Study.
+func (s Definitions[B]) TryAsOwner(
+	ctx context.Context, name string, options PutOptions, check Check,
+) (access.StudyRef, error) {
+	return s.core().tryAsOwner(ctx, name, options, check)
 }
 
 // NextHeader checks that the caller may Put a definition, and returns its header with the owner that it would have.
 // owner is PutOptions.Owner.
 func (s Definitions[B]) NextHeader(ctx context.Context, name, owner string) (Header, error) {
-	return s.core().nextHeader(ctx, name, owner)
+	return s.core().nextHeader(ctx, name, PutOptions{Owner: owner})
 }
 
 // Amend lets the owner or an administrator change a body even if it is granted. It is for switches such as a pause,

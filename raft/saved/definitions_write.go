@@ -66,12 +66,14 @@ func sameJSON(a, b any) bool {
 	return errA == nil && errB == nil && string(textA) == string(textB)
 }
 
-func (s definitionStore) tryAsOwner(ctx context.Context, name, owner string, check Check) (access.StudyRef, error) {
-	h, err := s.nextHeader(ctx, name, owner)
+func (s definitionStore) tryAsOwner(
+	ctx context.Context, name string, options PutOptions, check Check,
+) (access.StudyRef, error) {
+	h, err := s.nextHeader(ctx, name, options)
 	if err != nil {
 		return "", err
 	}
-	if owner != "" {
+	if options.Owner != "" {
 		if err := h.Object().CheckNewOwner(s.access.Policy()); err != nil {
 			return "", err
 		}
@@ -79,12 +81,13 @@ func (s definitionStore) tryAsOwner(ctx context.Context, name, owner string, che
 	return h.Object().TryAsOwner(ctx, s.access.Rights(ctx), h.Version > 0, check)
 }
 
-func (s definitionStore) nextHeader(ctx context.Context, name, owner string) (Header, error) {
+func (s definitionStore) nextHeader(ctx context.Context, name string, options PutOptions) (Header, error) {
 	if err := s.access.Catalog().Barrier(ctx); err != nil {
 		return Header{}, err
 	}
 	stored, _ := s.records().Get(s.kind.RecordName(name))
-	d, err := s.openForPut(s.access.Rights(ctx), name, stored, PutOptions{Owner: owner})
+	options.If = Precondition{IfNoneMatch: options.If.IfNoneMatch} // the rest is checked when it is written
+	d, err := s.openForPut(s.access.Rights(ctx), name, stored, options)
 	return d.Header, err
 }
 
@@ -106,6 +109,9 @@ func (s definitionStore) openForPut(
 	}
 
 	d, damage := s.decode(name, stored)
+	if options.If.IfNoneMatch == "*" { // the caller wants a new one, and no advice on taking over somebody else's
+		return d, options.If.Check("", true, s.describe(name))
+	}
 	refusal := d.CanRewrite(r)
 	if d.awaitsChoiceOf(r) {
 		refusal = nil

@@ -123,6 +123,37 @@ func (s Store) tryDelete(ctx context.Context, id string) error {
 	return catchUpOnConflict(ctx, s.Access, s.Access.Write(ctx, cmd))
 }
 
+// ChartsOf returns a user's charts, oldest first, to an administrator.
+func (s Store) ChartsOf(ctx context.Context, u *access.User) ([]Query, error) {
+	if err := s.Access.Rights(ctx).Can(access.Administer); err != nil {
+		return nil, err
+	}
+	return owned(s.Snapshot(), u.Principal().Owner(), true)
+}
+
+// HandOver lets an administrator give a chart to another user. It gets a new ID, which begins with its owner's.
+func (s Store) HandOver(ctx context.Context, id string, to *access.User) error {
+	if err := s.Access.Rights(ctx).Can(access.Administer); err != nil {
+		return err
+	}
+	return catalog.RetryOnConflict(func() error {
+		r, err := s.find(id)
+		if err != nil {
+			return err
+		}
+		r.Owner, r.UserID = to.Principal().Owner(), to.ID
+		r.ID = newID(r.Owner)
+		cmd, err := s.insertion(s.Snapshot(), r)
+		if err != nil {
+			return err
+		}
+		cmd.Put = append(cmd.Put, catalog.Record{Kind: kind, Name: id})
+		return catchUpOnConflict(ctx, s.Access, s.Access.Write(ctx, cmd))
+	})
+}
+
+func newID(owner string) string { return prefixOf(owner) + strings.ToLower(rand.Text()[:16]) }
+
 // catchUpOnConflict returns err. After a conflict it first waits for the newest catalog, which the next attempt needs.
 func catchUpOnConflict(ctx context.Context, store *access.Store, err error) error {
 	if errcode.Is(err, errcode.RecordsChanged) {
@@ -147,7 +178,7 @@ func (s Store) Add(ctx context.Context, q NewQuery) (Query, error) {
 	}
 
 	p := s.Access.Rights(ctx).Principal()
-	id := prefixOf(p.Owner()) + strings.ToLower(rand.Text()[:16])
+	id := newID(p.Owner())
 	r := record{Query{NewQuery: q, ID: id, CreatedAt: time.Now().UTC()}, p.Owner(), p.UserID}
 	return r.Query, catalog.RetryOnConflict(func() error {
 		cmd, err := s.insertion(s.Snapshot(), r)

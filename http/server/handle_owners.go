@@ -88,7 +88,8 @@ func (h ownerHandlers) put(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h ownerHandlers) alterOwner(r *http.Request, o saved.Object, owner, ifMatch string) ([]planner.Warning, error) {
-	res, err := h.engine.Query(r.Context(), &planner.Request{SQL: o.AlterOwner(owner), IfMatch: ifMatch, Detached: true})
+	req := &planner.Request{SQL: o.AlterOwner(owner), IfMatch: ifMatch, Detached: true}
+	res, err := h.engine.Query(r.Context(), req)
 	if err != nil {
 		return nil, err
 	}

@@ -107,7 +107,7 @@ func (s *Scheduler) Put(
 
 // raiseLevelFor keeps a node of version 0.6 from meeting a spec that it cannot decode.
 func (s *Scheduler) raiseLevelFor(ctx context.Context, spec *Spec) error {
-	if spec.OncePer == "" && spec.Layout == nil || s.cfg.Catalog.Snapshot().Level().Covers(catalog.LevelSeven) {
+	if spec.OncePer == "" && spec.Layout == nil || storesSeen(s.cfg.Catalog.Snapshot()) {
 		return nil
 	}
 	return s.access.Write(ctx, &catalog.WriteRecords{Put: []catalog.Record{new(seenRows).record("level")}})

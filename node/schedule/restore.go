@@ -64,7 +64,7 @@ func newestProgress(backup, newest *catalog.Snapshot, id string) (put []catalog.
 	})
 	p.Cursor.Expected = 0 // makes it look again which periods are complete
 	put = append(put, catalog.Record{Kind: progressKind, Name: id, Body: encodeRecord(p)})
-	if body, exists := newest.Records(seenKind).Get(id); exists && backup.Level().Covers(catalog.LevelSeven) {
+	if body, exists := newest.Records(seenKind).Get(id); exists && storesSeen(backup) {
 		put = append(put, catalog.Record{Kind: seenKind, Name: id, Body: body})
 	}
 	for key, body := range newest.Records(historyKind).Prefix(id + "/") {

@@ -57,6 +57,12 @@ func (s *seenRows) record(id string) catalog.Record {
 	return catalog.Record{Kind: seenKind, Name: id, Body: encodeRecord(s)}
 }
 
+// storesSeen reports whether a catalog's format level has such records.
+func storesSeen(snap *catalog.Snapshot) bool {
+	kind, _ := catalog.KindNamed(seenKind)
+	return snap.Level().Covers(kind.Level)
+}
+
 // loadSeen starts afresh if the record is damaged or of another query. It is better to tell twice than never.
 func loadSeen(snap *catalog.Snapshot, d *definition) *seenRows {
 	var seen seenRows

@@ -92,7 +92,8 @@ func (c *change) checkApprovable(spec *Spec) error {
 	}
 	unknown := spec.unknownHospitals(c.Reader)
 	if c.Approved != nil {
-		unknown = slices.DeleteFunc(unknown, func(code string) bool { return slices.Contains(c.Approved.Hospitals, code) })
+		isApproved := func(code string) bool { return slices.Contains(c.Approved.Hospitals, code) }
+		unknown = slices.DeleteFunc(unknown, isApproved)
 	}
 	if len(unknown) > 0 {
 		return errBad("there is no hospital %s", listed(unknown)).WithHint("choose among those that the platform has")

@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { test } from "node:test";
-import { beyondScreen } from "../src/api/statement";
+import { groupedPart, readStored, storedSQL, withGrouped } from "../src/api/statement";
 import { parseCuts } from "../src/ask/formula";
 import { outputsOf, toSQL } from "../src/ask/query";
 import {
@@ -15,10 +15,12 @@ import {
   roundWidth,
   type Scope,
 } from "../src/ask/question";
+import { requestOf } from "../src/ask/request";
 import { suggestChart } from "../src/ask/suggest";
 import { outputLabel, titleOf } from "../src/ask/words";
 import { range } from "../src/lib/lists";
-import { convertsTwice, leadingCount, scheduledSQL } from "../src/results/alert";
+import { alertRequest, convertsTwice, needsUnit, scheduledSQL } from "../src/ask/alert";
+import { readNumber } from "../src/lib/numbers";
 import { columnsOf as fileColumns } from "../src/results/layout";
 import { tokenize } from "../src/sql/script";
 import { AWKWARD, randomFrom } from "./random";
@@ -227,7 +229,8 @@ test("automatic bins have round widths", () => {
 
 test("bands can be typed with decimal commas", () => {
   for (const text of ["5,7; 6,5", "6,5 5,7", "5,7, 6,5", "5.7,6.5"]) deepEqual(parseCuts(text), ["5.7", "6.5"]);
-  for (const text of ["18,65", "65, 18, 18", "18,65, "]) deepEqual(parseCuts(text), ["18", "65"]);
+  for (const text of ["18 65", "65, 18, 18", "18,65,65"]) deepEqual(parseCuts(text), ["18", "65"]);
+  for (const text of ["6,5", "18,65, ", "18, 6o", "1,500 2,500"]) equal(parseCuts(text), undefined);
 });
 
 test("a calculated figure does not claim the unit of its operand", () => {
@@ -239,24 +242,31 @@ test("a calculated figure does not claim the unit of its operand", () => {
   }
 });
 
-test("an alert recognizes a count that always has a row", () => {
-  const countOf = (parts: Partial<Question>) =>
-    leadingCount(outputsOf(question(parts), scopeOf(plain)).map(({ name }) => ({ name, type: "BIGINT" })));
-  equal(countOf({}), "row_count");
-  equal(countOf({ measures: [{ fn: "distinct", column: "test" }] }), "distinct_test");
-  equal(countOf({ groups: [{ column: "test" }] }), undefined);
+test("a threshold on results has a unit, and holds for limits too", () => {
+  const table = { ...measured, columns: [...measured.columns, { name: "value__comparator", type: "VARCHAR" }] };
+  const ask = (parts: Partial<Question>) => ({ question: question(parts), scope: scopeOf(table), completeOnly: false });
+  const needs = (parts: Partial<Question>, column: string) =>
+    needsUnit(ask(parts), requestOf(ask(parts)).outputs, { column });
+  const median: Partial<Question> = { measures: [{ fn: "median", column: "value" }] };
+  const high: Partial<Question> = { filters: [{ column: "value", op: "above", value: "7" }] };
+  deepEqual([needs(median, "median_value"), needs(high, "row_count"), needs({}, "row_count")], [true, true, false]);
+
+  const watch = { column: "median_value", comparison: ">", threshold: "7", unit: { column: "unit", value: "mmol/L" } };
+  const { sql } = alertRequest(ask(median), watch).statement;
+  match(flat(sql), /WHERE `unit` = 'mmol\/L' .* WHERE `median_value` > 7 .* OR `median_value` >= 7 AND .* = '>'$/);
 });
 
-test("the unit of a threshold holds for limits too", () => {
-  const wanted = { column: "m", comparison: ">", threshold: "7", unit: { column: "unit", value: "mmol/L" } };
-  const sql = scheduledSQL({ sql: "TABLE t" }, columnsOf({ m: "DOUBLE", m__sign: "VARCHAR" }), wanted);
-  match(flat(sql), /WHERE \(`m` > 7 .* OR `m` >= 7 .*\) AND `unit` = 'mmol\/L'$/);
+test("a number is read as it was typed, or refused", () => {
+  const read = { "0,0555": "0.0555", " 6,5 ": "6.5", ",5": "0.5", "−1.25": "-1.25", "18.016": "18.016", "１２": "12" };
+  for (const [typed, number] of Object.entries(read)) deepEqual(readNumber(typed), { number });
+  for (const typed of ["1,500", "1.000,5", "1 000", "5 mg", "0x10", "-", "1e999"]) ok(readNumber(typed).refusal, typed);
+  for (const typed of ["2.5", "2,5", "1.000", "-1"]) ok(readNumber(typed, { min: 0, whole: true }).refusal, typed);
 });
 
 test("a scheduled question converts its times only once", () => {
   const local = { ...measured, measure: { ...measured.measure, time_zone: "Asia/Tokyo" } };
   const byDay = question({ groups: [{ column: "taken", by: "day" }] });
-  const sqlOf = (table: Relation) => scheduledSQL({ sql: toSQL(byDay, scopeOf(table)) }, []);
+  const sqlOf = (table: Relation) => scheduledSQL({ sql: toSQL(byDay, scopeOf(table)) });
   deepEqual(
     ["", "UTC", "Asia/Tokyo"].map((zone) => convertsTwice(sqlOf(local), zone)),
     [false, false, true],
@@ -264,12 +274,21 @@ test("a scheduled question converts its times only once", () => {
   ok(!convertsTwice(sqlOf(measured), "Asia/Tokyo"));
 });
 
-test("only the builder's own limit is lifted for a download", () => {
-  const rows = (parts: Partial<Question>) => ({ sql: toSQL(question({ measures: [], ...parts }), scopeOf(plain)) });
-  deepEqual(beyondScreen(rows({ limit: 1000 }), 1000), rows({}));
-  equal(beyondScreen(rows({ limit: 1000 }), 999), undefined);
-  equal(beyondScreen(rows({ limit: 1000, ownLimit: true }), 1000), undefined);
-  equal(beyondScreen(rows({ limit: 5 }), 5), undefined);
+test("the screen's limit that version 0.6 stored is no part of a question or a statement", () => {
+  const limits = [{ limit: 1000 }, { limit: 1000, ownLimit: true }, { limit: 5 }];
+  deepEqual(
+    limits.map((parts) => readQuestion(JSON.stringify(parts))!.limit),
+    [undefined, 1000, 5],
+  );
+  const all = { sql: "SELECT *\nFROM t", completeOnly: false, screenLimit: true };
+  deepEqual(readStored(`${all.sql}\nLIMIT 1000 /* on the screen only */`), all);
+  deepEqual(readStored(storedSQL({ ...all, completeOnly: true })), { ...all, completeOnly: true, screenLimit: false });
+});
+
+test("the grouped query is found whatever its texts have", () => {
+  const grouped = "SELECT COUNT(*) FROM `t)` WHERE (a = '))\n)')";
+  equal(groupedPart(`/* note */\n${withGrouped(grouped, "SELECT (1)")}`), `/* note */\n\n${grouped}\n`);
+  equal(groupedPart(grouped), grouped);
 });
 
 test("a value keeps its comparator among the rows, and an earlier link keeps its columns", () => {

@@ -14,6 +14,8 @@ import { shortLabel } from "../src/charts/labels";
 import { absentFrom, monthsBetween, unfinishedIn } from "../src/charts/unfinished";
 import { reasonInWords, remarksOf } from "../src/deliveries/words";
 import { formatDuration, formatFigure } from "../src/lib/format";
+import { splitAddresses } from "../src/lib/lists";
+import { plainAdvice, plainMessage } from "../src/lib/messages";
 import { cellText } from "../src/lib/values";
 import { localTime, startOfDay } from "../src/lib/zone";
 import "./ask";
@@ -144,4 +146,29 @@ test("a card's own choice of a column is noticed", () => {
 test("a day begins at its own midnight when the clocks change", () => {
   equal(new Date(startOfDay("2025-03-30", "Europe/Vienna")).toJSON(), "2025-03-29T23:00:00.000Z");
   equal(new Date(startOfDay("2025-03-30", "Europe/Vienna", 1)).toJSON(), "2025-03-30T22:00:00.000Z");
+});
+
+test("no error of the manual reaches a form with a flag, a command or a route", () => {
+  const remedies = [...readFileSync("../../docs/errors.md", "utf8").matchAll(/^\| `[a-z-]+` \|.*\| ([^|]*) \|$/gm)];
+  ok(remedies.length > 200);
+  for (const advice of remedies.flatMap(([, cell]) => cell.split("<br>"))) {
+    ok(!/\s--[a-z]|\bassay [a-z]|\/v1\/|\b[a-z_]+=/.test(plainAdvice(advice).replace(/"[^"]*"/g, "")), advice);
+  }
+  equal(
+    plainAdvice("choose another unit, or run assay measure map; ask a steward"),
+    "choose another unit; ask a steward",
+  );
+  equal(
+    plainMessage('"a=1" is odd; a reason may have 500 bytes; use force=1'),
+    '"a=1" is odd; a reason may have 500 characters',
+  );
+});
+
+test("addresses may be separated as a mail program does", () => {
+  deepEqual(splitAddresses("a@x.org; b@x.org;c@x.org, https://x.org/a;b"), [
+    "a@x.org",
+    "b@x.org",
+    "c@x.org",
+    "https://x.org/a;b",
+  ]);
 });

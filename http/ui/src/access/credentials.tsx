@@ -52,7 +52,7 @@ export function Tokens({ user }: { user?: string }) {
         <Confirm verb={accessText.createToken} run={create}>
           <Input name="name" label={accessText.purpose} required />
           {!user && <UserInput name="user" required />}
-          <Input name="days" type="number" label={accessText.daysValid} value="30" required />
+          <Input name="days" type="number" min={1} label={accessText.daysValid} value="30" required />
         </Confirm>
       }
       actions={(c) => <Revoke path={v1`/tokens/${c.id}`} title={c.name || c.user} reload={tokens.reload} />}

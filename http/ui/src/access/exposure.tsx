@@ -1,5 +1,7 @@
+import { quoteName, quoteText } from "../api/names";
 import { selectRows } from "../api/sql";
 import { columnsInWords, sentence } from "../lib/format";
+import { DownloadQuery } from "../results/download";
 import { useLoad } from "../state/load";
 import { route, setParams } from "../state/route";
 import { t } from "../text/en";
@@ -62,6 +64,17 @@ function inShort(ways: Way[]): string {
   return text.summary(users(clear), users(clear.filter((way) => !isExpected(way))));
 }
 
+/** Selects the lines that the page shows. */
+function downloadSQL(who: string, table: string, onlyOpen: boolean): string {
+  const conditions = [
+    who && `grantee = ${quoteText(who)}`,
+    table && `table_name = ${quoteText(table)}`,
+    onlyOpen && "(identifier = 'clear' OR opt_outs = 'no')",
+  ];
+  const columns = COLUMNS.map((name) => `${name} AS ${quoteName(text.headings[name])}`);
+  return `SELECT ${columns.join(", ")} FROM assay.exposure WHERE ${conditions.filter(Boolean).join(" AND ") || "TRUE"}`;
+}
+
 export function ExposureScreen() {
   const { who = "", table = "", open } = route.value.params;
   const ways = useLoad(loadWays, []);
@@ -71,7 +84,11 @@ export function ExposureScreen() {
   );
 
   return (
-    <Page title={t.shell.exposure} about={text.intro}>
+    <Page
+      title={t.shell.exposure}
+      about={text.intro}
+      actions={<DownloadQuery label={text.download} name={t.shell.exposure} sql={downloadSQL(who, table, !!open)} />}
+    >
       <strong>{ways.data ? inShort(ways.data) : "\u00a0"}</strong>
       <ListCard
         label={text.ways}

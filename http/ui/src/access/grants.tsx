@@ -5,7 +5,7 @@ import type { Grant } from "../api/types";
 import { columnsInWords, formatTime } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useTables } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { accessText } from "../text/access";
 import { rightsText } from "../text/rights";
 import { Checkbox, Confirm, Input, Select, type Values } from "../widgets/form";
@@ -83,7 +83,7 @@ function RightFields() {
         label={accessText.right}
         choices={TABLE_RIGHTS.map((right) => [right, rightInWords(right)])}
       />
-      <Select name="table" label={t.deliveries.table} value="" choices={[...objects, ["*", rightsText.allTables]]} />
+      <Select name="table" label={deliveryText.table} value="" choices={[...objects, ["*", rightsText.allTables]]} />
     </>
   );
 }

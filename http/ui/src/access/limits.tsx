@@ -31,6 +31,8 @@ function Fields({ limits = {} }: { limits?: Limits }) {
       {FIELDS.map(([field, words]) => (
         <Input
           type="number"
+          min={0}
+          fractions={unitOf(field) === GB || field === "requests_per_second"}
           name={field}
           label={unitOf(field) === GB ? `GB ${words}` : sentence(words)}
           value={limits[field] ? String(limits[field] / unitOf(field)) : ""}

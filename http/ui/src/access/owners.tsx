@@ -1,11 +1,9 @@
 import { v1 } from "../api/http";
-import { sentence } from "../lib/format";
 import { useList } from "../state/load";
 import { tableText } from "../text/tables";
 import { ownerText as words } from "../text/owners";
 import { Confirm, Select } from "../widgets/form";
 import { ListCard } from "../widgets/list";
-import { Await, Notice } from "../widgets/notice";
 import { changeAccess } from "./change";
 
 interface Owned {
@@ -17,16 +15,14 @@ interface Owned {
   etag: string;
 }
 
-const useOwned = () => useList<Owned>(v1`/owners`, { all: 1 });
-const kindOf = ({ kind }: Owned) => sentence(kind.replace("_", " "));
-
-function NewOwner() {
-  const users = useList<{ name: string }>(v1`/users`).data ?? [];
-  return <Select name="owner" label={words.newOwner} value="" choices={users.map(({ name }) => name)} />;
+export function NewOwner({ except }: { except?: string }) {
+  const users = useList<{ name: string; disabled: boolean }>(v1`/users`).data ?? [];
+  const choices = users.flatMap(({ name, disabled }) => (disabled || name === except ? [] : name));
+  return <Select name="owner" label={words.newOwner} value="" choices={choices} />;
 }
 
 export function Owners() {
-  const owned = useOwned();
+  const owned = useList<Owned>(v1`/owners`, { all: 1 });
 
   async function handOver({ kind, name, etag }: Owned, owner: string) {
     if (!owner) throw new Error(words.chooseOne);
@@ -39,9 +35,10 @@ export function Owners() {
       label={words.title}
       value={owned}
       empty={words.none}
+      tools={<small class="muted">{words.allAtOnce}</small>}
       columns={[
         [tableText.name, (o) => <b>{o.name}</b>],
-        [words.kind, kindOf],
+        [words.kindHeading, (o) => words.kind(o.kind)],
         [words.owner, (o) => o.owner ?? <i>{words.dropped}</i>],
         [words.runsWith, (o) => o.runs_as_owner && (o.owner ? words.ownersRights : words.stopped)],
       ]}
@@ -52,30 +49,5 @@ export function Owners() {
         </Confirm>
       )}
     />
-  );
-}
-
-/** Names what stops if a user is deleted. */
-export function WillStop({ user }: { user: string }) {
-  return (
-    <Await value={useOwned()}>
-      {(all) => {
-        const stopping = all.filter((o) => o.owner === user && o.runs_as_owner);
-        return (
-          stopping.length > 0 && (
-            <Notice tone="warn">
-              <p>{words.willStop}</p>
-              <ul>
-                {stopping.map((o) => (
-                  <li>
-                    {kindOf(o)} <b>{o.name}</b>
-                  </li>
-                ))}
-              </ul>
-            </Notice>
-          )
-        );
-      }}
-    </Await>
   );
 }

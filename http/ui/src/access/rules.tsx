@@ -3,7 +3,7 @@ import { v1 } from "../api/http";
 import type { Table } from "../api/types";
 import { splitList } from "../lib/lists";
 import { useList, useTables } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { tableText } from "../text/tables";
 import { rightsText } from "../text/rights";
 import { Checkbox, Confirm, Input, Select, type Values } from "../widgets/form";
@@ -89,7 +89,7 @@ function Policies({ tables }: { tables: Table[] }) {
       tools={
         <Confirm primary verb={rightsText.addPolicy} run={add}>
           <p>{rightsText.aboutPolicies}</p>
-          <Select name="table" label={t.deliveries.table} choices={tables.map(({ name }) => name)} />
+          <Select name="table" label={deliveryText.table} choices={tables.map(({ name }) => name)} />
           <Input name="name" label={tableText.name} required />
           <Input name="using" label={rightsText.conditionField} required />
           <AudienceFields />
@@ -97,7 +97,7 @@ function Policies({ tables }: { tables: Table[] }) {
         </Confirm>
       }
       columns={[
-        [t.deliveries.table, (p) => <b>{p.table}</b>],
+        [deliveryText.table, (p) => <b>{p.table}</b>],
         [tableText.name, (p) => p.name],
         [rightsText.appliesTo, describeAudience],
         [rightsText.effect, (p) => (p.restrictive ? rightsText.restrictive : rightsText.permissive)],
@@ -122,7 +122,7 @@ function MaskFields({ tables }: { tables: Table[] }) {
   const columns = tables.find(({ name }) => name === table)?.columns.map(({ name }) => name) ?? [];
   return (
     <>
-      <Select name="table" label={t.deliveries.table} choices={tables.map(({ name }) => name)} onChange={setTable} />
+      <Select name="table" label={deliveryText.table} choices={tables.map(({ name }) => name)} onChange={setTable} />
       <Select key={table} name="column" label={rightsText.column} choices={[...columns, "_source", "_period"]} />
       <Select
         name="method"
@@ -131,7 +131,7 @@ function MaskFields({ tables }: { tables: Table[] }) {
         onChange={setMethod}
       />
       {method === "hash" && <Input name="label" label={rightsText.labelField} />}
-      {method === "first" && <Input name="length" type="number" label={rightsText.lengthField} required />}
+      {method === "first" && <Input name="length" type="number" min={1} label={rightsText.lengthField} required />}
       <AudienceFields />
       <Input name="name" label={rightsText.maskNameField} />
     </>
@@ -157,7 +157,7 @@ function Masks({ tables }: { tables: Table[] }) {
         </Confirm>
       }
       columns={[
-        [t.deliveries.table, (m) => <b>{m.table}</b>],
+        [deliveryText.table, (m) => <b>{m.table}</b>],
         [rightsText.column, (m) => m.column],
         [rightsText.appliesTo, describeAudience],
         [rightsText.shownAs, (m) => [rightsText.methods[m.method], m.label, m.length].filter(Boolean).join(" · ")],

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { read, v1 } from "../api/http";
 import { useList, useLoad, useTables } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { rightsText } from "../text/rights";
 import { Select } from "../widgets/form";
 import { Card } from "../widgets/layout";
@@ -27,7 +27,7 @@ export function Sight() {
     <>
       <div class="row">
         <Select label={rightsText.userOrRole} value={name} choices={grantees} onChange={setName} />
-        <Select label={t.deliveries.table} value={table} choices={tables} onChange={setTable} />
+        <Select label={deliveryText.table} value={table} choices={tables} onChange={setTable} />
       </div>
       {name && table ? <Answer name={name} table={table} /> : <p class="muted">{rightsText.chooseBoth}</p>}
     </>

@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { call, problemOf, v1 } from "../api/http";
 import { me, setUpUsers, type SignInDetails } from "../api/me";
@@ -7,6 +8,7 @@ import { formatTime, sentence } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useList } from "../state/load";
 import { route, setParams } from "../state/route";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { tableText } from "../text/tables";
 import { accessText } from "../text/access";
@@ -23,7 +25,8 @@ import { Await } from "../widgets/notice";
 import { changeAccess } from "./change";
 import { Sessions, Tokens } from "./credentials";
 import { describeEnd, describeRoles, GrantActions, type Grantee, hasEnded, Holdings } from "./grants";
-import { Owners, WillStop } from "./owners";
+import { HandOver, WillStop } from "./handover";
+import { Owners } from "./owners";
 import { type Role, Roles } from "./roles";
 import { Rules } from "./rules";
 import { Sight } from "./sight";
@@ -34,6 +37,14 @@ interface User extends Grantee, SignInDetails {
   valid_until?: string;
   attributes?: Record<string, string[]>;
   disabled: boolean;
+}
+
+interface Study {
+  name: string;
+  title?: string;
+  state: string;
+  members?: string[];
+  in_force?: { members?: string[] };
 }
 
 export function UsersScreen() {
@@ -105,6 +116,7 @@ function LastSignIn({ user }: { user: User }) {
 }
 
 function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
+  const [isLocked, setLocked] = useState(user?.disabled);
   return (
     <>
       {!user && <Input name="name" label={accessText.userName} required />}
@@ -124,7 +136,8 @@ function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
       {!user && <Checkbox name="strict" label={usageText.strictForAnalyst} on />}
       <HospitalsInput name="sources" label={accessText.sources} values={user?.attributes?.source} />
       <Input name="valid_until" type="date" label={rightsText.endsOn} value={endDayOf(user)} />
-      {user && <Checkbox name="disabled" label={accessText.lockedOut} on={user.disabled} />}
+      {user && <Checkbox name="disabled" label={accessText.lockedOut} on={isLocked} onChange={setLocked} />}
+      {user && isLocked && !user.disabled && <WillStop user={user.name} />}
       {user?.has_second_factor && <Checkbox name="reset" label={signInText.reset} />}
     </>
   );
@@ -134,6 +147,13 @@ function People() {
   const { dormant } = route.value.params;
   const users = useList<User>(v1`/users`, { dormant });
   const known = useList<Role>(v1`/roles`);
+  const studies = useList<Study>(v1`/studies`).data ?? [];
+  const studiesOf = ({ name }: User) =>
+    studies
+      .filter(({ state, members, in_force }) =>
+        (in_force ?? (state === "approved" ? { members } : {})).members?.includes(name),
+      )
+      .map((study) => study.title ?? study.name);
 
   async function save(values: Values, old?: Version<User>) {
     // The form has no box for a role that was created after the page was opened, and must not take it away.
@@ -201,8 +221,9 @@ function People() {
               (u) => [...describeRoles(u), ...(u.mapped_roles ?? []).map(rightsText.fromProvider)].join(", "),
             ],
             [rightsText.ownRights, (u) => <Holdings of={u} />],
-            [t.deliveries.hospital, (u) => <Hospitals user={u} />],
-            [t.deliveries.status, statusOf],
+            [ownerText.studies, (u) => studiesOf(u).join(", ")],
+            [deliveryText.hospital, (u) => <Hospitals user={u} />],
+            [deliveryText.status, statusOf],
             [signInText.last, (u) => <LastSignIn user={u} />],
           ]}
           menu={(user) => (
@@ -214,6 +235,7 @@ function People() {
                 <p>{invitationText.replaces}</p>
               </Confirm>
               <GrantActions to={user} roles={roles.map(({ name }) => name)} done={users.reload} />
+              <HandOver user={user.name} />
               <Confirm
                 verb={tableText.delete}
                 title={user.name}

@@ -50,6 +50,8 @@ export interface CohortQueries {
   all_sql?: string;
   index_sql?: string;
   index_type?: string;
+  /** The user works in the study that was approved for this cohort, and gets all its patients. */
+  whole_study?: boolean;
 }
 
 /** Fails unless the user reads all that the cohort does, and finds its patients in the table. */

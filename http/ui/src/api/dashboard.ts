@@ -1,6 +1,7 @@
 import { call, problemOf, readAll, request, v1 } from "./http";
 import { fixesColumn } from "./statement";
 import type { Table } from "./types";
+import { createTitled } from "./version";
 
 export interface DashboardFilter {
   name: string;
@@ -49,45 +50,26 @@ export async function readDashboard(name: string): Promise<Dashboard & { etag: s
   return { ...(await response.json()), etag: response.headers.get("ETag") ?? "" };
 }
 
-const put = (name: string, { title, description, filters, cards }: DashboardBody, headers: Record<string, string>) =>
-  call<Dashboard>("PUT", v1`/dashboards/${name}`, { body: { title, description, filters, cards }, headers });
-
 /** Fails with definition-changed if the dashboard is no longer the one that has the ETag. */
-export const saveDashboard = (name: string, body: DashboardBody, etag: string) => put(name, body, { "If-Match": etag });
+export const saveDashboard = (name: string, { title, description, filters, cards }: DashboardBody, etag: string) =>
+  request("PUT", v1`/dashboards/${name}`, {
+    body: { title, description, filters, cards },
+    headers: { "If-Match": etag },
+  });
 
 const MAX_ATTEMPTS = 20;
 
-/** Turns a title into a name of lower-case letters and digits, with a separator between the words. */
-export const slugOf = (title: string, separator: string) =>
-  (
-    title
-      .toLowerCase()
-      .normalize("NFD")
-      .replace(/\p{M}/gu, "")
-      .match(/[a-z\d]+/g) ?? []
-  )
-    .join(separator)
-    .slice(0, 48);
+export const createDashboard = async ({ title, description, filters, cards }: DashboardBody): Promise<Dashboard> =>
+  readDashboard(await createTitled("dashboard", title, { title, description, filters, cards }));
 
-/** Names a new dashboard after its title. A name that is taken gets a number, even if the user cannot see by what. */
-export async function createDashboard(body: DashboardBody): Promise<Dashboard> {
-  const stem = slugOf(body.title, "-") || "dashboard";
-  for (let attempt = 1; ; attempt++) {
-    const suffix = attempt < 5 ? attempt : Math.floor(Math.random() * 1e6);
-    try {
-      return await put(attempt === 1 ? stem : `${stem}-${suffix}`, body, { "If-None-Match": "*" });
-    } catch (error) {
-      if (problemOf(error).code !== "definition-exists" || attempt === MAX_ATTEMPTS) throw error;
-    }
-  }
-}
-
-/** Changes the cards of the latest version, whatever others have changed meanwhile. */
+/** Changes the cards of the latest version, whatever others have changed meanwhile. It returns both ETags. */
 export async function changeCards(name: string, change: (cards: DashboardCard[]) => DashboardCard[]) {
   for (let attempt = 1; ; attempt++) {
     const latest = await readDashboard(name);
     try {
-      return await saveDashboard(name, { ...latest, cards: change(latest.cards) }, latest.etag);
+      const response = await saveDashboard(name, { ...latest, cards: change(latest.cards) }, latest.etag);
+      const dashboard: Dashboard = await response.json();
+      return { dashboard, before: latest.etag, after: response.headers.get("ETag") ?? "" };
     } catch (error) {
       if (problemOf(error).code !== "definition-changed" || attempt === MAX_ATTEMPTS) throw error;
     }

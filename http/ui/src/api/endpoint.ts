@@ -1,5 +1,5 @@
 import { request, v1 } from "./http";
-import { isListParameter, parameterNames } from "./statement";
+import { isListParameter, parameterNames, storedSQL } from "./statement";
 import type { Statement } from "./types";
 import { createNew } from "./version";
 
@@ -34,9 +34,10 @@ export const declare = (sql: string, name: string): Parameter => ({
 });
 
 /** The values with which the statement ran become the defaults. */
-export function createEndpoint(name: string, { sql, params = {}, zone = "UTC" }: Statement) {
+export function createEndpoint(name: string, statement: Statement) {
+  const { sql, params = {}, zone = "UTC" } = statement;
   const parameters = parameterNames(sql).map((key) => ({ ...declare(sql, key), default: params[key] }));
-  return createNew(v1`/endpoints/${name}`, { sql, parameters, tz: zone || undefined });
+  return createNew(v1`/endpoints/${name}`, { sql: storedSQL(statement), parameters, tz: zone || undefined });
 }
 
 /** Reads numbers among the values as text, so that saving again cannot round them. */

@@ -14,6 +14,9 @@ export interface Hospital {
 /** The list as it was last read, as far as the user may see it. */
 export const knownHospitals = signal<Hospital[]>([]);
 
+/** The further ones, of which the user knows only the names. */
+const namedHospitals = signal<Hospital[]>([]);
+
 const LONG_LIST = 500;
 const LONG_LIST_KEPT_MS = 300_000;
 let readAt = 0;
@@ -35,9 +38,20 @@ export const readLoadedMonths = async (table: string) =>
   (await readAll<{ period: string }>(v1`/tables/${table}/periods`)).map(({ period }) => period).filter(isMonth);
 
 export const hospitalNames = computed(
-  (): Names => new Map(knownHospitals.value.flatMap(({ source, name }) => (name ? [[source, name]] : []))),
+  (): Names =>
+    new Map(
+      [...knownHospitals.value, ...namedHospitals.value].flatMap(({ source, name }) => (name ? [[source, name]] : [])),
+    ),
 );
 
 export const hospitalLabel = (code = "") => withName(code, hospitalNames.value.get(code));
 
 export const hospitalChoice = (code: string): [string, string] => [code, hospitalLabel(code)];
+
+/** Adds the names that an applicant or an auditor may pick among, without any right on the hospitals' rows. */
+export async function readAllHospitalNames(): Promise<Hospital[]> {
+  const [own, others] = await Promise.all([refreshHospitals(), readAll<Hospital>(v1`/hospital-names`)]);
+  const known = new Set(own.map(({ source }) => source));
+  namedHospitals.value = others.filter(({ source }) => !known.has(source));
+  return [...own, ...namedHospitals.value];
+}

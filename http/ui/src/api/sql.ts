@@ -4,10 +4,10 @@ import { call, follow, type Params, read, request, v1 } from "./http";
 import type { Query, Statement } from "./types";
 
 export function postStatement(path: string, statement: Statement, options?: Params, abort?: AbortSignal) {
-  const { sql, params, filters, rows_behind, all_behind, slot_behind } = statement;
+  const { sql, params, database, filters, rows_behind, all_behind, slot_behind } = statement;
   const { completeOnly, accept, session = "", zone = "UTC", from } = statement;
   return request("POST", path, {
-    body: { sql, params, filters, rows_behind, all_behind, slot_behind },
+    body: { sql, params, database, filters, rows_behind, all_behind, slot_behind },
     params: { complete_only: completeOnly ? "true" : "", accept, tz: zone, ...options },
     headers: { "Assay-Session": session, ...(from && { "Assay-From": from }) },
     abort,

@@ -36,13 +36,44 @@ export function reachesLimit({ sql, params = {} }: Statement, rows: number): boo
   return (/^[:?]/.test(written) ? Object.values(params) : [written]).some((value) => parseInt(value) === rows);
 }
 
-/** Follows a final LIMIT that only keeps the screen quick. It stands in the SQL, so that a saved card has it too. */
-export const SCREEN_ONLY = "/* on the screen only */";
+export const SCREEN_ROWS = 1000;
 
-/** Returns the statement for all rows, if the screen's limit may have cut its result off. */
-export function beyondScreen(statement: Statement, rows: number): Statement | undefined {
-  const limit = `\nLIMIT ${rows} ${SCREEN_ONLY}`;
-  return statement.sql.endsWith(limit) ? { ...statement, sql: statement.sql.slice(0, -limit.length) } : undefined;
+/** Returns the statement that fetches the rows for the screen. */
+export const forScreen = (statement: Statement): Statement =>
+  statement.screenLimit ? { ...statement, sql: `${statement.sql}\nLIMIT ${SCREEN_ROWS}` } : statement;
+
+/** Reports whether the screen's limit may have cut a result off. */
+export const isCutOff = ({ screenLimit }: Statement, rows: number) => !!screenLimit && rows === SCREEN_ROWS;
+
+const COMPLETE_ONLY = "SET STATEMENT assay_complete_only = 1 FOR\n";
+
+/** Version 0.6 stored the screen's limit with cards, charts and endpoints. */
+const STORED_LIMIT = `\nLIMIT ${SCREEN_ROWS} /* on the screen only */`;
+
+/** Returns the text that means the same as a statement wherever it is stored or pasted. */
+export const storedSQL = ({ sql, completeOnly }: Statement) => (completeOnly ? COMPLETE_ONLY + sql : sql);
+
+/** Undoes storedSQL. */
+export function readStored(text: string): Statement {
+  const [completeOnly, screenLimit] = [text.startsWith(COMPLETE_ONLY), text.endsWith(STORED_LIMIT)];
+  const sql = text.slice(completeOnly ? COMPLETE_ONLY.length : 0, screenLimit ? -STORED_LIMIT.length : undefined);
+  return { sql, completeOnly, screenLimit };
+}
+
+/** The name under which a query reads the grouped rows to which it adds zeros and windows. */
+export const GROUPED = "_grouped";
+
+export const withGrouped = (grouped: string, rest: string) => `WITH ${GROUPED} AS (\n${grouped}\n)\n${rest}`;
+
+/** Undoes withGrouped, since only the grouped query has the table's rows behind it. Other statements stay. */
+export function groupedPart(sql: string): string {
+  const code = sql.replace(quotedOrComment, (text) => " ".repeat(text.length));
+  const opening = new RegExp(`^(\\s*)WITH ${GROUPED} AS \\(`).exec(code);
+  if (!opening) return sql;
+
+  let end = opening[0].length;
+  for (let depth = 1; depth > 0 && end < code.length; end++) depth += { "(": 1, ")": -1 }[code[end]] ?? 0;
+  return sql.slice(0, opening[1].length) + sql.slice(opening[0].length, end - 1);
 }
 
 /** Reports whether a statement can stand in FROM. SHOW and its like cannot. */
@@ -92,3 +123,15 @@ export const ALL_DOUBTS = "mixed-units,limits-as-values,words-as-null,unmapped-r
 /** Writes what a reader has accepted into the SQL, so that a card, an endpoint or an alert that is saved keeps it. */
 export const accepting = (sql: string, codes = "") =>
   /^[a-z,-]+$/.test(codes) ? `/* assay_accept=${codes} */\n${sql}` : sql;
+
+type Choices = Record<string, string | undefined>;
+
+/** Reports whether a page's parameters keep just the hospitals that delivered throughout. */
+export const isCompleteOnly = ({ complete_only }: Choices) => ["1", "true"].includes(complete_only ?? "");
+
+/** Adds what a page's parameters say about doubts and complete hospitals to a statement. */
+export const withChoices = (statement: Statement, params: Choices): Statement => ({
+  ...statement,
+  sql: accepting(statement.sql, params.accept),
+  completeOnly: statement.completeOnly || isCompleteOnly(params),
+});

@@ -265,6 +265,8 @@ export interface QueryFilter {
 export interface Statement {
   sql: string;
   params?: Record<string, string>;
+  /** The database of unqualified names. */
+  database?: string;
   /** The token of the editor's variables. Other statements run without any. */
   session?: string;
   /** The time zone in which it runs; "" for the session's or else the platform's. The console's own SQL runs in UTC. */
@@ -278,6 +280,8 @@ export interface Statement {
   slot_behind?: boolean;
   /** Keeps just the hospitals that delivered throughout. */
   completeOnly?: boolean;
+  /** The screen fetches only the first rows. Sorting, charts, downloads and whatever is saved have all. */
+  screenLimit?: boolean;
   /** A stored result gets the sign of each selected value that may be a limit, so that its cell shows as "<0.5". */
   signs?: boolean;
   /** The codes of doubts that the page deals with by itself. What its reader accepts stands in the SQL. */

@@ -8,30 +8,17 @@ import { Conditions, nextFilter } from "./filter";
 import { GroupFields, nextGroup } from "./group";
 import { MeasureFields } from "./measure";
 import { type Editing, Options } from "./options";
-import {
-  completed,
-  countRows,
-  type Group,
-  hasScreenLimit,
-  type Measure,
-  type Question,
-  ROW_LIMIT,
-  type Scope,
-  showsRows,
-} from "./question";
+import { completed, countRows, type Group, type Measure, type Question, type Scope, showsRows } from "./question";
 import { relatedOf } from "./related";
 import { ShowFields, withTimeGroup } from "./show";
 import { withPer } from "./take";
 import { groupInShort, relatedLabel } from "./words";
 
-/** Rows get a limit for the screen, and lose it when they are summarized again. */
 function changed(before: Question, changes: Partial<Question>, scope: Scope): Question {
   const next = { ...before, ...changes };
-  if (showsRows(next) === showsRows(before)) return next;
-  if (!showsRows(next)) return hasScreenLimit(next) ? { ...next, limit: undefined } : next;
+  if (!showsRows(next) || showsRows(before)) return next;
   // They are the rows that were summarized, although the groupings that chose them are gone.
-  const { each } = withPer(before, scope);
-  return { ...next, each, omitted: next.omitted ?? [], limit: next.limit ?? ROW_LIMIT };
+  return { ...next, each: withPer(before, scope).each, omitted: next.omitted ?? [] };
 }
 
 /** The first click of a double click moves the sentence's parts, so the second would hit another button. */

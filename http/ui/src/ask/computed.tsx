@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { isNumeric, isTemporal } from "../lib/values";
 import { words } from "../text/ask";
 import { Input, Select } from "../widgets/form";
@@ -128,11 +129,7 @@ function Fields({ scope, computed, onChange }: { scope: Scope; computed: Compute
         />
       )}
       {kind === "bands" ? (
-        <Input
-          label={second}
-          value={computed.cuts?.join(", ")}
-          onChange={(text) => change({ cuts: parseCuts(text) })}
-        />
+        <Cuts label={second} cuts={computed.cuts} onChange={(cuts) => change({ cuts })} />
       ) : (
         <Select
           label={second}
@@ -160,5 +157,24 @@ function Fields({ scope, computed, onChange }: { scope: Scope; computed: Compute
         />
       )}
     </>
+  );
+}
+
+function Cuts({ label, cuts, onChange }: { label: string; cuts?: string[]; onChange(cuts: string[]): void }) {
+  const [isRefused, setRefused] = useState(false);
+  function read(text: string) {
+    const typed = parseCuts(text);
+    setRefused(!typed);
+    if (typed) onChange(typed);
+  }
+  return (
+    <div class="field">
+      <Input label={label} value={cuts?.join(", ")} onChange={read} />
+      {isRefused && (
+        <small class="refusal" role="alert">
+          {words.badCuts}
+        </small>
+      )}
+    </div>
   );
 }

@@ -50,7 +50,8 @@ export const fromLocal = (time: string, zone?: string) =>
   zone ? `CONVERT_TZ(${time}, ${quoteText(zone)}, 'UTC')` : time;
 
 /** Only a timestamp is an instant. A date or a period is the same everywhere. */
-const zoneFor = (scope: Scope, column: string) => (typeOf(scope, column) === "TIMESTAMP" ? zoneOf(scope) : undefined);
+export const zoneFor = (scope: Scope, column: string) =>
+  typeOf(scope, column) === "TIMESTAMP" ? zoneOf(scope) : undefined;
 
 /** A date, or a time as the clocks of the table's zone show it. */
 export const localSQL = (scope: Scope, column: string) => toLocal(columnSQL(scope, column), zoneFor(scope, column));
@@ -64,7 +65,7 @@ export const testedType = (scope: Scope, { column, by, age_at }: Filter) =>
   age_at ? "BIGINT" : by ? "VARCHAR" : typeOf(scope, column);
 
 /** A period counts as its first day. One that is only a name has no date. */
-function timeSQL(scope: Scope, column: string): string {
+export function timeSQL(scope: Scope, column: string): string {
   if (column !== "_period") return columnSQL(scope, column);
 
   const plain = "TRY_CAST(LEFT(CONCAT(`_period`, '-01-01'), 10) AS DATE)";
@@ -94,15 +95,19 @@ export function groupSQL(scope: Scope, { column, by, width }: Group): string {
   return width ? binSQL(sql, typeOf(scope, column), width === "auto" ? "1" : width) : sql;
 }
 
-/** The server works out today's date, so a saved question moves with it. */
-function recentSQL(scope: Scope, { column, last }: Filter, gap: string): string {
-  const { count, step, complete } = last!;
-  const [time, now] = [timeSQL(scope, column), toLocal("NOW()", zoneOf(scope))];
+/** Returns the local times at which a recent span begins and ends. A saved question moves with the server's date. */
+export function recentBounds(scope: Scope, { count, step, complete }: NonNullable<Filter["last"]>): string[] {
+  const now = toLocal("NOW()", zoneOf(scope));
   const today = zoneOf(scope) ? `DATE(${now})` : "CURRENT_DATE";
   const current = step === "day" ? today : `DATE_TRUNC('${step}', ${step === "hour" ? now : today})`;
   const shifted = (n: number) =>
     n ? `${current} ${n < 0 ? "-" : "+"} INTERVAL ${Math.abs(n)} ${step.toUpperCase()}` : current;
-  const [from, to] = [-count, 0].map((n) => fromLocal(shifted(n + (complete ? 0 : 1)), zoneFor(scope, column)));
+  return [-count, 0].map((n) => shifted(n + (complete ? 0 : 1)));
+}
+
+function recentSQL(scope: Scope, { column, last }: Filter, gap: string): string {
+  const time = timeSQL(scope, column);
+  const [from, to] = recentBounds(scope, last!).map((bound) => fromLocal(bound, zoneFor(scope, column)));
   return `${time} >= ${from}${gap}AND ${time} < ${to}`;
 }
 

@@ -289,9 +289,10 @@ function RecentFields({ scope, filter, onChange }: FilterProps) {
         label={words.howMany}
         type="number"
         min={1}
+        max={MAX_STEPS}
         live
         value={String(last.count)}
-        onChange={(text) => text && change({ count: Math.min(MAX_STEPS, Math.max(1, Math.round(Number(text)))) })}
+        onChange={(text) => text && change({ count: Number(text) })}
       />
       <Select
         hideLabel

@@ -1,6 +1,7 @@
 // The SQL of calculated columns.
 
 import { unique } from "../lib/lists";
+import { readNumber } from "../lib/numbers";
 import { words } from "../text/ask";
 import { ageSQL, columnSQL, conditionSQL, localSQL } from "./condition";
 import { type Computed, fieldOf, isNumber, quoteName, quoteText, type Scope, signOf, typeOf } from "./question";
@@ -42,12 +43,17 @@ function signSQL(scope: Scope, { column, other = "", symbol = "*" }: Computed, l
   return `ELT(1 + FIELD(CONCAT_WS('', ${signs.join(", ")}), '', '<', '<=', '>', '>='), '?', NULL, '<', '<=', '>', '>=')`;
 }
 
-/** Reads where bands begin. In a list with spaces or semicolons, such as "5,7; 6,5", a comma can be a decimal one. */
-export function parseCuts(text: string): string[] {
+/**
+ * Reads where bands begin. In a list with spaces or semicolons, such as "5,7; 6,5", a comma can be a decimal one. It
+ * gives nothing if a part is no number, or for "5,7" alone, which may be one number or two.
+ */
+export function parseCuts(text: string): string[] | undefined {
   const parts = text.split(/,?[\s;]+/).filter(Boolean);
-  const hasDecimalComma = (part: string) => parts.length > 1 && /^-?\d+,\d+$/.test(part);
-  const cuts = parts.flatMap((part) => (hasDecimalComma(part) ? part.replace(",", ".") : part.split(",")));
-  return unique(cuts.filter(isNumber)).sort((a, b) => Number(a) - Number(b));
+  const hasOneComma = (part: string) => /^-?\d+,\d+$/.test(part);
+  if (parts.length === 1 && hasOneComma(parts[0])) return undefined;
+  const typed = parts.flatMap((part) => (hasOneComma(part) ? part : part.split(",").filter(Boolean)));
+  const cuts = typed.map((part) => readNumber(part).number);
+  return cuts.every(isNumber) ? unique(cuts).sort((a, b) => Number(a) - Number(b)) : undefined;
 }
 
 /** The bands are numbered, so that they sort in order. A limit that may lie in several has a band of its own. */

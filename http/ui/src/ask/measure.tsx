@@ -92,9 +92,12 @@ export function MeasureFields(props: Props) {
         <Input
           label={words.percentile}
           type="number"
+          min={0}
+          max={100}
+          fractions
           live
           value={String(measure.percent ?? DEFAULT_PERCENTILE)}
-          onChange={(text) => text && onChange({ ...measure, percent: Math.min(100, Math.max(0, Number(text))) })}
+          onChange={(text) => text && onChange({ ...measure, percent: Number(text) })}
         />
       )}
     </>

@@ -19,7 +19,7 @@ import { canName, Names } from "./names";
 import { Part } from "./part";
 import { PerFields, PerPatientFields } from "./patients";
 import { outputsOf, rowFields, usesResults } from "./query";
-import { hasScreenLimit, type Question, ROW_LIMIT, type Scope, showsRows } from "./question";
+import { type Question, type Scope, showsRows } from "./question";
 import { possibleTakes } from "./take";
 import { columnLabel, outputLabel, perPatientInWords } from "./words";
 
@@ -85,12 +85,8 @@ function orderOption({ scope, question, change }: Props): Option {
       )
     : rowFields(scope, question).map(({ name }): [string, string] => [name, columnLabel(scope, name)]);
   const [sort = "", label] = sortable.find(([name]) => name === question.sort) ?? [];
-  const limit = hasScreenLimit(question) ? undefined : question.limit;
-
-  function changeLimit(text: string) {
-    const limit = Number(text) || (showsRows(question) ? ROW_LIMIT : undefined);
-    change({ limit, ownLimit: Number(text) === ROW_LIMIT || undefined });
-  }
+  const { limit } = question;
+  const changeLimit = (text: string) => change({ limit: Number(text) || undefined, ownLimit: !!text || undefined });
 
   const choices: Choice[] = [["", sendText.automatic], ...sortable];
   return {
@@ -108,7 +104,7 @@ function orderOption({ scope, question, change }: Props): Option {
             onChange={(descending) => change({ descending })}
           />
         )}
-        <Input live type="number" label={words.limit} value={String(limit ?? "")} onChange={changeLimit} />
+        <Input live type="number" min={0} label={words.limit} value={String(limit ?? "")} onChange={changeLimit} />
       </>
     ),
   };
@@ -170,7 +166,7 @@ export function Options(props: Props & { children: ComponentChildren }) {
   }, [called]);
 
   const showRows = () =>
-    change({ measures: [], groups: [], omitted: question.omitted ?? [], limit: ROW_LIMIT, ownLimit: undefined });
+    change({ measures: [], groups: [], omitted: question.omitted ?? [], limit: undefined, ownLimit: undefined });
   const summary = (
     <>
       <Icon of={SlidersHorizontal} />

@@ -15,6 +15,8 @@ import {
 } from "./question";
 import { hasIndex, perColumns, possibleTakes, takesExtreme } from "./take";
 
+const MAX_DAYS = 36_500;
+
 interface Props {
   scope: Scope;
   each?: PerPatient;
@@ -31,9 +33,11 @@ export function PerPatientFields({ scope, each = {}, one, onChange }: Props) {
     <Input
       live
       type="number"
+      min={-MAX_DAYS}
+      max={MAX_DAYS}
       label={words.days[end]}
       value={String(each[end] ?? "")}
-      onChange={(text) => onChange({ ...each, [end]: text ? Math.round(Number(text)) : undefined })}
+      onChange={(text) => onChange({ ...each, [end]: text ? Number(text) : undefined })}
     />
   );
   return (

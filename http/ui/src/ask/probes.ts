@@ -6,10 +6,11 @@ import { ALL_DOUBTS } from "../api/statement";
 import { inTurn, probe } from "../api/turns";
 import type { Query, Statement } from "../api/types";
 import { unique } from "../lib/lists";
+import type { Cell } from "../lib/values";
 import { ownerOf, tiesOf, toSQL, ungrouped } from "./query";
 import {
   conditionsOf,
-  type Filter,
+  countRows,
   type Group,
   isQuantity,
   type Question,
@@ -18,9 +19,10 @@ import {
   type Scope,
   typeOf,
 } from "./question";
+import { picksTests } from "./words";
 
 const BINS = 40;
-const MAX_UNITS = 10;
+const MAX_UNITS = 40;
 
 const rowsOf = async (sql: string, abort?: AbortSignal) => (await selectRows({ sql, accept: ALL_DOUBTS }, abort)).rows;
 
@@ -56,15 +58,14 @@ export async function fit(question: Question, asked: Scope, abort: AbortSignal):
   return [{ ...question, groups }, scope];
 }
 
-/** Finds the units of the tests that a question picks, in which its numbers have to be typed. */
-export async function unitsAsked(tests: Filter[], scope: Scope, abort: AbortSignal): Promise<string[]> {
+/** Finds the units of the tests that a question picks, or else of all, the commonest first. NULL is none. */
+export async function unitsAsked({ filters }: Question, scope: Scope, abort: AbortSignal): Promise<Cell[]> {
   const column = scope.table.measure?.unit;
-  if (!column || !tests.length) return [];
-  const sql = toSQL(
-    { filters: tests, measures: [], groups: [{ column }], limit: MAX_UNITS },
-    { ...scope, cohort: undefined, computed: [] },
-  );
-  return (await probe({ sql }, abort)).flatMap(([unit]) => unit ?? []);
+  if (!column) return [];
+  const tests = filters.filter((filter) => picksTests(scope, filter));
+  const units = { filters: tests, measures: [countRows], groups: [{ column }], sort: "row_count", descending: true };
+  const sql = toSQL({ ...units, limit: MAX_UNITS }, { ...scope, cohort: undefined, computed: [] });
+  return (await probe({ sql }, abort)).map(([unit]) => unit);
 }
 
 /** Counts the patients whose rows tie for the one to take, and finds the columns in which those rows differ. */

@@ -2,12 +2,17 @@
 //
 //   SELECT DATE_FORMAT(`taken`, '%Y-%m') AS `taken_month`, AVG(`value`) AS `avg_value`
 //   FROM `labs` WHERE `test` = 'GLU' GROUP BY 1 ORDER BY 1
+//
+// A further query on top of that adds the zeros of zeros.ts and the windows of related.ts.
 
-import { SCREEN_ONLY } from "../api/statement";
+import { GROUPED, withGrouped } from "../api/statement";
 import { unique } from "../lib/lists";
 import { SIGN_SUFFIX } from "../lib/signs";
-import { asText, columnSQL, conditionSQL, groupSQL } from "./condition";
-import { dependsOnUnit, formulaSQL } from "./formula";
+import { clockSQL, columnSQL, conditionSQL, groupSQL } from "./condition";
+import { dependsOnUnit } from "./formula";
+import { fromSQL } from "./from";
+import { isRelated, type Output } from "./output";
+import { filtersSQL, shownSQL, wholePeriodsOf } from "./periods";
 import {
   addsUpLimits,
   alternativesOf,
@@ -24,27 +29,20 @@ import {
   type Group,
   groupName,
   hasCondition,
-  hasScreenLimit,
   INDEX,
   isOneOf,
   localName,
   type Measure,
   type Question,
   quoteName,
-  quoteTable,
   RANGE_TESTS,
-  relationSQL,
   type Scope,
   signOf,
-  standardOf,
-  storedName,
-  typeOf,
 } from "./question";
-import { type Related, relatedOf, relatedSQL } from "./related";
+import { relatedOf, relatedSQL, START } from "./related";
 import {
   candidatesSQL,
   firstOfEach,
-  indexEventsSQL,
   needsIndex,
   partitionOf,
   resultRanking,
@@ -53,6 +51,7 @@ import {
   tiedOfEach,
   withPer,
 } from "./take";
+import { hasZeros, zerosSQL } from "./zeros";
 
 /** The percentiles of a spread: the whiskers, the box and the median. */
 export const SPREAD = [5, 25, 50, 75, 95];
@@ -64,19 +63,6 @@ const FEWEST_VALUES = 20;
 
 const aggregates = { avg: "AVG", median: "MEDIAN", stddev: "STDDEV_SAMP", sum: "SUM", min: "MIN", max: "MAX" };
 const rangeNames = { outside: "outside_range", inside: "within_range", high: "above_range", low: "below_range" };
-
-/**
- * A column of the result. Those that are known and unknown say how many rows a share rests on. A measure that is shown
- * in relation to others has the figure itself beside it, as its base.
- */
-export type Output = { name: string; sql: string } & (
-  | { role: "group" | "unit"; group: Group }
-  | {
-      role: "measure" | "base" | "known" | "unknown" | "from" | "to" | "basis" | "sign";
-      measure: Measure;
-      related?: Related;
-    }
-);
 
 function whereSQL(scope: Scope, { where = [], any }: Measure): string {
   return where.map((filter) => conditionSQL(scope, filter, "share")).join(any ? " OR " : " AND ");
@@ -181,17 +167,30 @@ export function outputsOf(asked: Question, scope: Scope): Output[] {
   const keepsUnitsApart = unit && !question.mixUnits && usesResults(question, scope);
   const units = keepsUnitsApart && !question.groups.some((g) => g.column === unit) ? [{ column: unit }] : [];
 
+  const keyOf = (group: Group) => ({
+    group,
+    column: quoteName(outputs.find((output) => "group" in output && output.group === group)!.name),
+  });
+  const windows: (() => void)[] = []; // they need the name of the unit's column, which comes after them
+
   function addMeasure(measure: Measure) {
     const itself = measureOutput(scope, measure);
     const related = relatedOf(scope, measure, question.groups);
     if (!related) return add(itself);
 
     const name = add({ ...itself, role: "base", measure });
+    add({ role: "measure", measure, related, name: `${name}_${related.show}`, sql: "" });
+    const output = outputs.at(-1)!;
     // The distance from a figure such as "at most 5" is unknown.
-    const exact = needsSign(scope, measure) ? `IF(${signSQL(scope, measure)} <> '=', NULL, ${itself.sql})` : itself.sql;
-    const total = () => toSQL(ungrouped(question, scope, [measure]), scope);
-    const sql = relatedSQL(scope, measure, related, exact, [...question.groups, ...units], total);
-    return add({ role: "measure", measure, related, name: `${name}_${related.show}`, sql });
+    const [figure, sign] = [name, name + SIGN_SUFFIX].map(quoteName);
+    const exact = needsSign(scope, measure) ? `IF(${sign} <> '=', NULL, ${figure})` : figure;
+    windows.push(() => {
+      output.sql = relatedSQL(scope, measure, related, exact, {
+        keys: [...question.groups, ...units].map(keyOf),
+        shown: shownSQL(question, scope, START),
+        total: () => toSQL(ungrouped(question, scope, [measure]), scope),
+      });
+    });
   }
 
   for (const group of question.groups) addGroup("group", group);
@@ -200,6 +199,7 @@ export function outputsOf(asked: Question, scope: Scope): Output[] {
     parts.forEach(addMeasure);
   }
   for (const group of units) addGroup("unit", group);
+  for (const write of windows) write();
 
   // A later expression can use an alias only if no column has its name.
   const columns = fieldsOf(scope).map(({ name }) => name);
@@ -230,73 +230,8 @@ export function outputsOf(asked: Question, scope: Scope): Output[] {
 
 /** Returns the question for some figures of all the rows that another question divides into groups. */
 export function ungrouped(question: Question, scope: Scope, measures: Measure[]): Question {
-  return { ...withPer(question, scope), measures, groups: [], mixUnits: true, sort: undefined, limit: undefined };
-}
-
-/**
- * Joins the names of the columns that are used. The join is LEFT, so a code without a name keeps its rows, and its
- * right side has one row a code, so a code that is listed twice does not double them.
- */
-function joinedSQL(scope: Scope, used: (column: string) => boolean): string {
-  const fields = fieldsOf(scope);
-  const taken = [localName(scope.table), ...fields.map(({ name }) => name)];
-  const claim = (name: string) => quoteName(taken[taken.push(freeName(name, taken)) - 1]);
-
-  const joins = fields.flatMap(({ name, lookup }) => {
-    if (!lookup || !used(name)) return [];
-    const source = scope.others.find((other) => other.name === lookup.table);
-    const typeIn = (column: string) => source?.columns.find((c) => c.name === column)?.type ?? "VARCHAR";
-
-    // As numbers, the keys "7" and "07" would both match the code 7.
-    const types = [
-      storedName(scope, lookup.column) === lookup.column ? typeOf(scope, lookup.column) : "VARCHAR",
-      typeIn(lookup.key),
-    ];
-    const alike = types[0] === types[1] || types.every((type) => type.includes("INT"));
-    const [code, key] = [storedName(scope, lookup.column), lookup.key].map((c, i) =>
-      alike ? quoteName(c) : asText(quoteName(c), types[i]),
-    );
-
-    const label = asText(quoteName(lookup.name), typeIn(lookup.name));
-    const keyName = claim(`${lookup.column}_key`);
-    return [
-      "LEFT JOIN (",
-      `  SELECT ${key} AS ${keyName}, MIN(${label}) AS ${quoteName(name)}`,
-      `  FROM ${quoteTable(source ?? { name: lookup.table })} GROUP BY 1`,
-      `) AS ${claim(`${lookup.column}_names`)} ON ${keyName} = ${code}`,
-    ];
-  });
-  if (scope.cohort?.index_sql && used(INDEX)) {
-    joins.push(`JOIN (\n${indexEventsSQL(scope)}) AS ${claim("index_events")} ON _person = _subject`);
-  }
-  const alias = standardOf(scope) && joins.length ? ` AS ${quoteName(localName(scope.table))}` : "";
-  return [relationSQL(scope) + alias, ...joins].join("\n");
-}
-
-/**
- * Returns the table with the columns that some SQL reads of it. Calculated columns need subqueries, and so does `choice`,
- * which is the clauses that take one row of each patient.
- */
-export function fromSQL(scope: Scope, used: (column: string) => boolean, reader: string, choice = ""): string {
-  const { computed = [], table } = scope;
-  const isOperand = (name: string) => computed.some(({ column, other }) => name === column || name === other);
-  const joined = joinedSQL(scope, (name) => used(name) || isOperand(name));
-  if (!computed.length && !choice) return joined;
-
-  // SELECT * would lack the virtual and the standard columns, and the user may not have the right to all of those.
-  const formulas = computed.map((each) => formulaSQL(scope, each));
-  const sql = [reader, choice, ...formulas].join("\n");
-  const stored = fieldsOf(scope).flatMap(({ name, computed }) => (computed ? [] : [name, storedName(scope, name)]));
-  const columns = unique(["_subject", ...stored])
-    .map(quoteName)
-    .filter((name) => sql.includes(name));
-
-  let [from, list] = [joined, columns.join(", ")];
-  for (const formula of formulas) {
-    from = `(\nSELECT ${list},\n  ${formula}\nFROM ${from}\n) AS ${quoteName(localName(table))}`;
-    list = "*";
-  }
-  return choice ? `(\nSELECT ${list}\nFROM ${from}\n${choice}\n) AS one_for_each_patient` : from;
+  const all = { measures, groups: [], mixUnits: true, sort: undefined, limit: undefined };
+  return { ...withPer(question, scope), ...all, periods: wholePeriodsOf(question, scope) };
 }
 
 function usedColumns(question: Question): (string | undefined)[] {
@@ -334,8 +269,14 @@ export function rowFields(scope: Scope, { omitted }: Question): Field[] {
   return kept.length ? kept : offeredFields(scope);
 }
 
-function selectSQL(outputs: Output[], scope: Scope, question: Question): string {
-  const named = (sql: string, name: string) => (sql === quoteName(name) ? sql : `${sql} AS ${quoteName(name)}`);
+const named = (sql: string, name: string) => (sql === quoteName(name) ? sql : `${sql} AS ${quoteName(name)}`);
+
+function listSQL(items: string[]): string {
+  const line = items.join(", ");
+  return line.length <= ONE_LINE ? `SELECT ${line}` : `SELECT\n  ${items.join(",\n  ")}`;
+}
+
+function selectItems(outputs: Output[], scope: Scope, question: Question): string[] {
   const items = outputs.map(({ sql, name }) => named(sql, name));
   const fields = rowFields(scope, question);
   if (!items.length && (question.omitted || question.each?.take || scope.computed?.length || usesIndex(question))) {
@@ -351,18 +292,17 @@ function selectSQL(outputs: Output[], scope: Scope, question: Question): string 
     items.push(names.length ? `${quoteName(localName(scope.table))}.*` : "*");
     items.push(...names.map(({ name }) => named(columnSQL(scope, name), name)));
   }
-  const line = items.join(", ");
-  return line.length <= ONE_LINE ? `SELECT ${line}` : `SELECT\n  ${items.join(",\n  ")}`;
+  return items;
 }
 
-const allOf = (scope: Scope, filters: Filter[] = [], ...more: string[]) =>
-  [...filters.map((filter) => conditionSQL(scope, filter)), ...more].join("\n  AND ");
+const allOf = (question: Question, scope: Scope, filters?: Filter[], ...more: string[]) =>
+  [...filtersSQL(question, scope, filters), ...more].join("\n  AND ");
 
 /** The conditions that apply before a row of each patient is taken. */
 function candidatesOf(question: Question, scope: Scope): string {
   // The join with the index events keeps only the cohort's patients anyway.
   const among = scope.cohort && !usesIndex(question) ? [`\`_subject\` IN (\n${scope.cohort.sql})`] : [];
-  return allOf(scope, question.filters, ...candidatesSQL(scope, question.each), ...among);
+  return allOf(question, scope, question.filters, ...candidatesSQL(scope, question.each), ...among);
 }
 
 function usedIn(question: Question, all: boolean) {
@@ -375,7 +315,7 @@ function decisiveColumns(question: Question, scope: Scope): string[] {
   const measures = question.measures.map((measure) => ({ ...measure, show: undefined }));
   const outputs = outputsOf({ ...question, measures }, scope).map(({ sql }) => sql);
   const shown = outputs.length ? outputs : rowFields(scope, question).map(({ name }) => columnSQL(scope, name));
-  const sql = [...shown, allOf(scope, question.afterwards)].join("\n");
+  const sql = [...shown, allOf(question, scope, question.afterwards)].join("\n");
 
   // The SQL of a name has its code. Functions such as CERTAINLY_ABOVE read a comparator without naming it.
   const isRead = (name: string) => sql.includes(columnSQL(scope, name));
@@ -426,26 +366,48 @@ export function tiesOf(asked: Question, scope: Scope): { sql: string; columns: s
   return { sql: sql.join("\n"), columns };
 }
 
-export function toSQL(asked: Question, scope: Scope): string {
-  const question = completed(asked, scope.table);
-  const { each = {}, afterwards, sort = "", descending, limit } = question;
-  const outputs = outputsOf(question, scope);
-  const positions = outputs.flatMap((output, i) => ("group" in output ? [i + 1] : [])).join(", ");
-  const sorted = (outputs.length ? outputs : rowFields(scope, question)).some(({ name }) => name === sort);
+const clausesSQL = (select: string, clauses: Record<string, string | number>) =>
+  [select, ...Object.entries(clauses).flatMap((clause) => (clause[1] ? clause.join(" ") : []))].join("\n");
 
+const positionsOf = (outputs: Output[]) => outputs.flatMap((output, i) => ("group" in output ? i + 1 : [])).join(", ");
+
+/** Returns the query that reads the table and groups its rows, without an order. */
+function groupedSQL(question: Question, scope: Scope, outputs: Output[], more: string[] = []): string {
   const candidates = candidatesOf(question, scope);
-  const choice = each.take && `WHERE ${candidates}\n${takeSQL(question, scope)}`;
-  const where = choice ? allOf(scope, afterwards) : candidates;
-  const select = selectSQL(outputs, scope, question);
-  const rows = Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.floor(Number(limit))));
-
-  const clauses = {
+  const choice = question.each?.take && `WHERE ${candidates}\n${takeSQL(question, scope)}`;
+  const where = choice ? allOf(question, scope, question.afterwards) : candidates;
+  const select = listSQL([...selectItems(outputs, scope, question), ...more]);
+  return clausesSQL(select, {
     FROM: fromSQL(scope, usedIn(question, !outputs.length), select + where, choice),
     WHERE: where,
-    "GROUP BY": positions,
-    "ORDER BY": sorted ? quoteName(sort) + (descending ? " DESC" : "") : positions,
-    LIMIT: hasScreenLimit(question) ? `${rows} ${SCREEN_ONLY}` : rows,
-  };
-  const rest = Object.entries(clauses).filter(([, text]) => text);
-  return [select, ...rest.map((clause) => clause.join(" "))].join("\n");
+    "GROUP BY": positionsOf(outputs),
+  });
+}
+
+/** Returns the query that adds zeros and related figures to the grouped one, without an order. */
+function layeredSQL(question: Question, scope: Scope, outputs: Output[]): string {
+  const grouped = outputs.filter((output) => !isRelated(output));
+  const time = outputs.filter(isRelated).find(({ related }) => related?.time)?.related?.time;
+  const start = time ? [`MIN(${clockSQL(scope, time.column)}) AS ${START}`] : [];
+  const found = groupedSQL(question, scope, grouped, start);
+  const zeros = hasZeros(question, scope) && zerosSQL(question, scope, grouped, time);
+
+  const select = listSQL(outputs.map((each) => (isRelated(each) ? named(each.sql, each.name) : quoteName(each.name))));
+  const from = zeros ? `(\nSELECT * FROM ${GROUPED}\nUNION ALL\n${zeros}\n) AS _filled` : GROUPED;
+  return withGrouped(found, clausesSQL(select, { FROM: from, QUALIFY: shownSQL(question, scope, START) }));
+}
+
+export function toSQL(asked: Question, scope: Scope): string {
+  const question = completed(asked, scope.table);
+  const { sort = "", descending, limit } = question;
+  const outputs = outputsOf(question, scope);
+  const sorted = (outputs.length ? outputs : rowFields(scope, question)).some(({ name }) => name === sort);
+  const isLayered = outputs.some(isRelated) || hasZeros(question, scope);
+
+  // A ranking from the lowest up must not begin with the hospitals that have no figure.
+  const direction = descending ? " DESC" : isLayered ? " NULLS LAST" : "";
+  return clausesSQL((isLayered ? layeredSQL : groupedSQL)(question, scope, outputs), {
+    "ORDER BY": sorted ? quoteName(sort) + direction : positionsOf(outputs),
+    LIMIT: Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.floor(Number(limit)))),
+  });
 }

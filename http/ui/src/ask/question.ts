@@ -4,6 +4,7 @@
 
 import type { CohortQueries } from "../api/cohorts";
 import { quoteTable, tableSQL } from "../api/names";
+import { SCREEN_ROWS } from "../api/statement";
 import type { Column, Table } from "../api/types";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
 import { zoneOfTable } from "../lib/zone";
@@ -53,6 +54,9 @@ export interface Group {
   /** The width of the bins of a number, or "auto". */
   width?: string;
 }
+
+/** A grouping by consecutive periods. */
+export type TimeGroup = Group & { by: Step };
 
 export interface Filter extends Group {
   op: (typeof OPERATORS)[number];
@@ -132,16 +136,13 @@ export interface Question {
   sort?: string;
   descending?: boolean;
   limit?: number;
-  /** The user typed the limit. Otherwise one of ROW_LIMIT holds only for the screen. */
+  /** The user typed the limit. In a link, 1,000 without this is the screen's limit, which readQuestion drops. */
   ownLimit?: boolean;
+  /** The time filters choose whole periods of this grouping, as they do where a change goes along it. */
+  periods?: TimeGroup;
   /** The columns that the rows leave out. A link without it shows the stored columns, where its chart expects them. */
   omitted?: string[];
 }
-
-/** The limit that the builder sets by itself when it shows rows. */
-export const ROW_LIMIT = 1000;
-
-export const hasScreenLimit = ({ limit, ownLimit }: Question) => limit === ROW_LIMIT && !ownLimit;
 
 export const showsRows = ({ measures, groups }: Question) => !measures.length && !groups.length;
 
@@ -434,6 +435,7 @@ const isQuestion = shaped({
   groups: listOf(shaped(groupChecks)),
   names: optional(listOf(shaped({ column: isText, table: isText, key: isText, name: isText }))),
   sort: optional(isText),
+  periods: optional(shaped({ column: isText, by: (by) => isOneOf(STEPS, by) })),
   omitted: optional(listOf(isText)),
   computed: optional(listOf(isComputed)),
   each: optional(isPerPatient),
@@ -444,6 +446,7 @@ const isQuestion = shaped({
 export function readQuestion(json = "{}"): Question | null {
   try {
     const question = { filters: [], measures: [countRows], groups: [], ...JSON.parse(json) };
+    if (question.limit === SCREEN_ROWS && !question.ownLimit) delete question.limit;
     return isQuestion(question) ? question : null;
   } catch {
     return null;

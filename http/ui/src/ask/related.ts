@@ -1,10 +1,9 @@
 // A figure in relation to others of its answer: as a share of their total, a change over time, or a running total.
 //
-// Each is a window over the groups. A change finds the earlier period by its number in the calendar, and not by its
-// place among the rows, so a period that is missing is never replaced by the one before it.
+// Each is a window over the rows of the grouped query. A change finds the earlier period by its number in the calendar,
+// and not by its place among the rows, so a period that is missing is never replaced by the one before it.
 
 import { isNumeric } from "../lib/values";
-import { clockSQL, groupSQL } from "./condition";
 import { dependsOnUnit } from "./formula";
 import {
   codeOf,
@@ -18,13 +17,14 @@ import {
   SHOWS,
   type Step,
   STEPS,
+  type TimeGroup,
   typeOf,
 } from "./question";
 
 export interface Related {
   show: Show;
   /** The grouping along which it changes or runs. */
-  time?: Group & { by: Step };
+  time?: TimeGroup;
   /** The grouping in each of whose values the shares make up 100%. */
   within?: Group;
 }
@@ -33,6 +33,13 @@ export interface Related {
 export const addsUp = ({ fn }: Measure) => fn === "count" || fn === "matching" || fn === "sum";
 
 export const isPercent = (show?: Show) => show === "share" || show === "change_percent" || show === "yearly_percent";
+
+export const isYearly = (show?: Show) => show === "yearly" || show === "yearly_percent";
+
+export const isChange = (show?: Show) => show === "change" || show === "change_percent" || isYearly(show);
+
+/** The column in which the grouped query has a local time within each row's period. */
+export const START = "`_start`";
 
 export function possibleShows(scope: Scope, measure: Measure): Show[] {
   const { fn, column } = measure;
@@ -97,41 +104,45 @@ const IMPLIED: Record<Step, (Step | Cycle)[]> = {
   year: [],
 };
 
-function partitionSQL(scope: Scope, groups: Group[]): string[] {
-  return groups.length ? [`PARTITION BY ${groups.map((group) => groupSQL(scope, group)).join(", ")}`] : [];
+/** The rows of the grouped query, over which the windows go. */
+export interface Grouped {
+  /** Its groupings, with the unit if that is kept apart, and their columns. */
+  keys: { group: Group; column: string }[];
+  /** The condition for the rows that are shown, if some are only there to be compared with. */
+  shown: string;
+  /** Returns the query for the figure of all rows, for one that does not add up. */
+  total(): string;
 }
 
-/** `groups` include the unit, if it is kept apart. `total` is the figure of all rows, for one that does not add up. */
+const partitionSQL = (keys: Grouped["keys"]) =>
+  keys.length ? [`PARTITION BY ${keys.map(({ column }) => column).join(", ")}`] : [];
+
 export function relatedSQL(
   scope: Scope,
   measure: Measure,
   { show, time, within }: Related,
   figure: string,
-  groups: Group[],
-  total: () => string,
+  { keys, shown, total }: Grouped,
 ): string {
+  const sum = `SUM(${shown ? `IF(${shown}, ${figure}, NULL)` : figure})`;
   if (!time) {
     // Sums of different tests or units have no total.
     const { test, name, unit } = scope.table.measure ?? {};
     const isOfResults = measure.fn === "sum" && dependsOnUnit(scope, measure.column);
     const isApart = ({ column }: Group) => isOfResults && [test, name, unit].includes(codeOf(scope, column));
-    const apart = groups.filter((group) => group === within || isApart(group));
-    const whole = addsUp(measure) ? `SUM(${figure}) OVER (${partitionSQL(scope, apart).join("")})` : `(\n${total()})`;
+    const apart = keys.filter(({ group }) => group === within || isApart(group));
+    const whole = addsUp(measure) ? `${sum} OVER (${partitionSQL(apart).join("")})` : `(\n${total()})`;
     return `100e0 * ${figure} / NULLIF(${whole}, 0)`;
   }
 
   // January follows December even if the answer is also grouped by year.
   const isImplied = ({ column, by }: Group) =>
     column === time.column && (by ? by === time.by || IMPLIED[time.by].includes(by) : false);
-  const series = partitionSQL(
-    scope,
-    groups.filter((group) => !isImplied(group)),
-  );
-  const start = `MIN(${clockSQL(scope, time.column)})`;
-  const [numberSQL, distance] = (show === "yearly" || show === "yearly_percent" ? yearly : consecutive)[time.by];
-  const over = (rest: string) => `OVER (${[...series, `ORDER BY ${numberSQL(start)} ${rest}`].join(" ")})`;
-  const ifDated = (sql: string) => `IF(${start} IS NULL, NULL, ${sql})`;
-  if (show === "running") return ifDated(`SUM(${figure}) ${over("NULLS LAST")}`);
+  const series = partitionSQL(keys.filter(({ group }) => !isImplied(group)));
+  const [numberSQL, distance] = (isYearly(show) ? yearly : consecutive)[time.by];
+  const over = (rest: string) => `OVER (${[...series, `ORDER BY ${numberSQL(START)} ${rest}`].join(" ")})`;
+  const ifDated = (sql: string) => `IF(${START} IS NULL, NULL, ${sql})`;
+  if (show === "running") return ifDated(`${sum} ${over("NULLS LAST")}`);
 
   const earlier = `MAX(${figure}) ${over(`RANGE BETWEEN ${distance} PRECEDING AND ${distance} PRECEDING`)}`;
   const change = `${figure} - ${earlier}`;

@@ -3,47 +3,50 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { isStudyCount } from "../api/names";
-import { accepting } from "../api/statement";
+import { storedSQL } from "../api/statement";
 import type { Query, Statement, Warning } from "../api/types";
 import { cellLabel } from "../charts/labels";
 import type { Picked } from "../charts/spec";
+import { otherStudy, OtherStudy } from "../names/study";
 import { ChangingNotice } from "../results/changing";
 import { LiveResult } from "../results/result";
 import { ShownSQL } from "../results/shown";
 import { useLoad } from "../state/load";
-import { isConcealed, linkTo, linkWith, navigate, redirect, route } from "../state/route";
+import { isConcealed, linkTo, linkWith, navigate, redirect, route, setParams } from "../state/route";
 import { words } from "../text/ask";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { cohortText } from "../text/research";
 import { Checkbox, openForm, Select, type Values } from "../widgets/form";
 import { Empty, NoTables, Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
+import { comparesWithNumber } from "./alert";
 import { Builder } from "./builder";
 import { columnChoices } from "./clause";
-import { isInUnit } from "./formula";
 import { Part } from "./part";
-import { findTies, fit, needsFitting, unitsAsked } from "./probes";
-import { outputsOf, toSQL, usesIndex } from "./query";
+import { choosesPeriods, wholePeriodsOf } from "./periods";
+import { fit, needsFitting, unitsAsked } from "./probes";
+import { toSQL, usesIndex } from "./query";
 import {
-  conditionsOf,
+  completed,
   filterFor,
   groupBy,
-  hasScreenLimit,
   isComplete,
-  isOneOf,
   type Question,
-  RANGE_TESTS,
   readQuestion,
   type Relation,
   type Scope,
 } from "./question";
 import { useRelations } from "./relations";
-import { readCohort, scopeOf, testOrigin, tieWarnings, UNKNOWN_TIES } from "./review";
-import { hasStarters, MixedTests, remediesFor, Starters, tieRemedies, unchosenTest } from "./starters";
+import { askedOf, readCohort } from "./reopen";
+import { mixesTests, paramsOf, requestOf, scopeOf, withTestsApart } from "./request";
+import { checkTies } from "./review";
+import { ScheduleButton } from "./schedule";
+import { hasStarters, remediesFor, Starters, tieRemedies, unchosenTest } from "./starters";
 import { suggestChart, windowOf } from "./suggest";
 import { hasIndex, needsIndex, possibleTakes, TIED, withPer } from "./take";
 import { Total } from "./total";
-import { labelsOf, picksTests, titleOf } from "./words";
+import { picksTests, titleOf } from "./words";
 
 export function AskScreen() {
   const relations = useRelations();
@@ -55,6 +58,15 @@ export function AskScreen() {
   const table = all.find((each) => each.name === name);
   // A link from before the mapping names local codes, so only a new question starts with the standard.
   const standard = params.q ? question?.standard : table?.standard && true;
+  const study = otherStudy(params);
+  if (study) {
+    return (
+      <Page title={t.ask.askAQuestion}>
+        <ChangingNotice />
+        <OtherStudy study={study} />
+      </Page>
+    );
+  }
   if (table && question && (table.standard || !standard)) {
     return <Workspace all={all} scope={scopeOf(question, table, all, standard)} question={{ ...question, standard }} />;
   }
@@ -148,7 +160,7 @@ function TablePart({ all, scope: { table }, question, units, onChange }: Editing
   return (
     <Part words={table.standard && !question.standard ? words.asDeliveredTable(table.name) : table.name}>
       <Select
-        label={t.deliveries.table}
+        label={deliveryText.table}
         value={table.name}
         choices={offered.map((each) => [each.name, each.view ? words.view(each.name) : each.name])}
         onChange={(table) => navigate(linkTo("ask", { table }))}
@@ -202,7 +214,8 @@ function Outcome(props: Editing) {
 }
 
 function Fitted(props: Editing) {
-  const { scope, question } = props;
+  const { scope } = props;
+  const question = withTestsApart(props.question, scope);
   const waits = needsFitting(question);
   const fitted = useLoad(
     async (abort) => (waits ? fit(question, scope, abort) : undefined),
@@ -211,37 +224,49 @@ function Fitted(props: Editing) {
   const answer = (shown: Question, oddPeriods?: boolean) => (
     <Answer {...props} scope={{ ...scope, oddPeriods }} fitted={shown} />
   );
-  return (
-    <>
-      <MixedTests {...props} onChange={props.onStart!} />
-      {waits ? <Await value={fitted}>{(data) => answer(data![0], data![1].oddPeriods)}</Await> : answer(question)}
-    </>
-  );
+  return waits ? <Await value={fitted}>{(data) => answer(data![0], data![1].oddPeriods)}</Await> : answer(question);
 }
 
 interface AnswerProps extends Editing {
-  /** The question with the widths of its automatic bins. */
+  /** The question with its tests apart, and with the widths of its automatic bins. */
   fitted: Question;
 }
 
-function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
-  const sqlOf = (asked: Question) => accepting(toSQL(asked, scope), asked.mixUnits ? "mixed-units" : "");
-  const sql = sqlOf(fitted);
-  const outputs = outputsOf(fitted, scope);
-
-  const tests = question.filters.filter((filter) => picksTests(scope, filter) && isComplete(filter, scope.table));
-  const inUnits = useLoad((abort) => unitsAsked(tests, scope, abort), [tests, scope.standard]).data ?? [];
+/** What is worth knowing about how the answer was made. */
+function useRemark({ scope, question, fitted }: AnswerProps): string {
   // A chart has its unit on its axis, so this is for whoever compares values with a number.
-  const unitMatters =
-    scope.table.measure?.unit &&
-    conditionsOf(question).some((f) => isInUnit(scope, f.column) && !isOneOf(RANGE_TESTS, f.op));
+  const tests = question.filters.filter((filter) => picksTests(scope, filter) && isComplete(filter, scope.table));
+  const unitMatters = tests.length > 0 && comparesWithNumber(question, scope);
+  const { data } = useLoad(
+    async (abort) => (unitMatters ? unitsAsked(question, scope, abort) : []),
+    [tests, scope.standard, unitMatters],
+  );
+  const units = data?.flatMap((unit) => unit ?? []).sort() ?? [];
+  const choosesAny = completed(question, scope.table).filters.some((filter) => choosesPeriods(fitted, scope, filter));
+  return [
+    mixesTests(question, scope) && words.testsApart,
+    choosesAny && words.wholePeriods(words.steps[wholePeriodsOf(fitted, scope)!.by]),
+    units.length > 0 && words.unitsAre(units),
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+function Answer(props: AnswerProps) {
+  const { scope, question, fitted, units, onChange } = props;
+  const { params } = route.value;
+  const asked = askedOf(fitted, scope, params);
+  const { statement, outputs, labels, origins } = requestOf(asked);
+  const remark = useRemark(props);
+
+  // What is stored has the automatic bins as such, so that they fit again when the question is changed.
+  const kept = paramsOf({ ...asked, question: withTestsApart(question, scope) });
 
   const [tied, setTied] = useState<string[]>([]);
-  async function checkTies(query: Query, statement: Statement, abort: AbortSignal): Promise<Warning[]> {
-    const ties = await findTies(fitted, scope, [query, statement], abort).catch(() => undefined);
-    if (!ties) return [UNKNOWN_TIES];
-    if (!abort.aborted) setTied(ties.columns);
-    return tieWarnings(ties, scope);
+  async function check(query: Query, ran: Statement, abort: AbortSignal): Promise<Warning[]> {
+    const { warnings, columns } = await checkTies(asked, [query, ran], abort);
+    if (!abort.aborted) setTied(columns);
+    return warnings;
   }
 
   function drill(picked: Picked[]) {
@@ -275,23 +300,22 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
   return (
     <>
       <LiveResult
-        key={sql}
-        statement={{ sql }}
-        unlimited={hasScreenLimit(question) ? sqlOf({ ...fitted, limit: undefined }) : undefined}
+        statement={{ ...statement, screenLimit: statement.screenLimit && !params.all_rows }}
         initial={question.measures.length ? "chart" : "table"}
         title={titleIn(scope, fitted)}
         figures={outputs.flatMap((output) => ("measure" in output ? output.name : []))}
-        remark={tests.length && inUnits.length && unitMatters ? words.unitsAre(inUnits) : undefined}
-        labels={labelsOf(scope, outputs)}
-        suggested={(head) => ({ ...suggestChart(outputs, scope, units, head), window: windowOf(fitted) })}
+        remark={remark}
+        labels={labels}
+        suggested={(head) => ({ ...suggestChart(outputs, scope, units, head), window: windowOf(fitted, scope) })}
         remedies={{
           ...remediesFor({ scope, question, onChange }),
           [TIED]: tieRemedies({ scope, question, onChange }, tied),
         }}
         table={scope.table}
-        check={checkTies}
-        kept={{ cohort_version: scope.cohort?.version?.toString() }}
-        origins={testOrigin(scope)}
+        check={check}
+        kept={kept}
+        origins={origins}
+        alert={(query) => <ScheduleButton asked={{ ...asked, study: query.study }} kept={kept} />}
         belowTable={(query, statement) => <Total {...{ scope, query, statement }} question={fitted} />}
         onKeep={(values) =>
           onChange({
@@ -302,12 +326,12 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
             ],
           })
         }
-        keys={question.groups.length}
-        onPick={question.groups.length ? drill : undefined}
-        onUnlimit={hasScreenLimit(question) ? () => onChange({ ...question, limit: undefined }) : undefined}
+        keys={fitted.groups.length}
+        onPick={fitted.groups.length ? drill : undefined}
+        onUnlimit={() => setParams({ all_rows: "1" })}
         onRank={question.sort ? undefined : (sort) => onChange({ ...question, sort, descending: true })}
       />
-      <ShownSQL sql={sql} />
+      <ShownSQL sql={storedSQL(statement)} />
     </>
   );
 }

@@ -3,13 +3,11 @@ import type { Remedies, Remedy } from "../charts/warnings";
 import { words } from "../text/ask";
 import { warningText } from "../text/names";
 import { Icon } from "../widgets/icon";
-import { Notice } from "../widgets/notice";
 import { filterOn } from "./filter";
 import { usesResults } from "./query";
 import {
   addsUpLimits,
   codeOf,
-  completed,
   countRows,
   fieldOf,
   type Filter,
@@ -113,27 +111,6 @@ export function unchosenTest(question: Question, scope: Scope): Filter | undefin
   const tests = question.filters.filter((filter) => picksTests(scope, filter));
   const needsOne = usesResults(question, scope) || question.measures.some(({ fn }) => fn === "share");
   return needsOne && !tests.some((filter) => isComplete(filter, scope.table)) ? tests[0] : undefined;
-}
-
-/** An average of glucose and cholesterol is a number, and means nothing. */
-export function MixedTests({ scope, question, onChange }: Props) {
-  const test = scope.table.measure?.test;
-  const asked = completed(question, scope.table);
-  const isTest = ({ column }: { column: string }) => [test, scope.table.measure?.name].includes(codeOf(scope, column));
-  if (!test || !usesResults(asked, scope) || [...asked.filters, ...asked.groups].some(isTest)) return null;
-
-  const groups = [...question.groups, { column: namesOf(scope, test) ?? test }];
-  return (
-    <Notice tone="warn">
-      {words.mixesTests}
-      {!question.filters.some(isTest) && (
-        <button onClick={() => onChange({ ...question, filters: [...question.filters, filterOn(scope, test)] })}>
-          {words.pickATest}
-        </button>
-      )}
-      <button onClick={() => onChange({ ...question, groups })}>{words.eachTest}</button>
-    </Notice>
-  );
 }
 
 /** The changes to a question that answer the server's warnings. */

@@ -7,7 +7,7 @@ import { cohortText } from "../text/research";
 import { Notice } from "../widgets/notice";
 import { type Question, readQuestion, type Relation } from "./question";
 import { useRelations } from "./relations";
-import { keptScope } from "./review";
+import { keptScope } from "./reopen";
 import { titleOf } from "./words";
 
 interface Props {

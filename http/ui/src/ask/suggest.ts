@@ -7,7 +7,9 @@ import { unique } from "../lib/lists";
 import { type Cell, isNumeric } from "../lib/values";
 import { words } from "../text/ask";
 import { dependsOnUnit, isInUnit } from "./formula";
-import { type Output, SPREAD } from "./query";
+import type { Output } from "./output";
+import { wholePeriodsOf } from "./periods";
+import { SPREAD } from "./query";
 import { codeOf, CYCLES, type Group, isOneOf, isTime, type Measure, type Question, type Scope } from "./question";
 import { isPercent, type Related } from "./related";
 
@@ -101,7 +103,9 @@ export function suggestChart(outputs: Output[], scope: Scope, units: Record<stri
 }
 
 /** The time that a question's filters leave of the column that it is grouped by. See ChartSpec. */
-export function windowOf({ filters, groups }: Question): string | undefined {
+export function windowOf(question: Question, scope: Scope): string | undefined {
+  if (wholePeriodsOf(question, scope)) return undefined;
+  const { filters, groups } = question;
   const own = filters.filter(
     (f) => !f.by && !f.or && !f.age_at && groups.some(({ column, by }) => by && column === f.column),
   );

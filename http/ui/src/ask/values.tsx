@@ -6,7 +6,7 @@ import { words } from "../text/ask";
 import { Popover } from "../widgets/popover";
 import { groupSQL } from "./condition";
 import { InPart } from "./part";
-import { fromSQL } from "./query";
+import { fromSQL } from "./from";
 import { fieldOf, type Filter, HOSPITALS, relationSQL, type Scope, storedName } from "./question";
 import { valuesInWords } from "./words";
 

@@ -4,7 +4,8 @@ import { extremesInWords, sentence } from "../lib/format";
 import { unique } from "../lib/lists";
 import { words } from "../text/ask";
 import { t } from "../text/en";
-import { DEFAULT_PERCENTILE, type Output } from "./query";
+import type { Output } from "./output";
+import { DEFAULT_PERCENTILE } from "./query";
 import {
   addsUpLimits,
   alternativesOf,

@@ -111,7 +111,7 @@ export async function withUnfinished(data: Data, { query, statement }: Origin, t
   // The request fails if _period is hidden.
   const attendance = table ? await attendanceOf(table, hospitalsOf(statement)).catch(() => none) : none;
   const periods = (statement.filters ?? []).filter(({ column }) => column === "_period");
-  const windows = [spec.window ?? "", ...periods.map(({ from, to }) => `${from ?? ""}..${to ?? ""}`)];
+  const windows = [...(spec.window ?? "").split(";"), ...periods.map(({ from, to }) => `${from ?? ""}..${to ?? ""}`)];
   const column = data.columns[at];
   const cells = cellsOf(at).sort();
   const asked = narrowed(attendance, statement);

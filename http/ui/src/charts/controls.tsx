@@ -7,6 +7,9 @@ import { Icon } from "../widgets/icon";
 import { canCombine, COMBINERS, dataOf, isComputed, SPANS } from "./data";
 import { type ChartSpec, isSpread, type Kind, KINDS, layoutOf, withKind, withMeasures } from "./spec";
 
+/** A setting has a comma between the ends of a range, so a typed decimal comma must become a point. */
+const withPoints = (typed: string) => typed.replace(/(?<![\d.,])(\d+),(\d+)(?![\d.])/g, "$1.$2");
+
 interface Props {
   head: Rows;
   spec: ChartSpec;
@@ -26,7 +29,13 @@ export function ChartControls({ head, spec, labels, summarized, onChange }: Prop
   const orNone = (choices: Choice[]): Choice[] => [["-1", charts.nothing], ...choices];
 
   const select = (key: keyof ChartSpec, label: string, choices: Choice[], value = spec[key] ?? "") => (
-    <Select key={key} label={label} value={value} choices={choices} onChange={(next) => onChange({ [key]: next })} />
+    <Select
+      key={key}
+      label={label}
+      value={value}
+      choices={choices}
+      onChange={(next) => onChange({ [key]: key === "ref" ? withPoints(next) : next })}
+    />
   );
   const input = (key: keyof ChartSpec, label: string) => (
     <Input key={key} label={label} value={spec[key]?.trim()} onChange={(next) => onChange({ [key]: next })} />

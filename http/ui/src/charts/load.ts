@@ -4,7 +4,7 @@ import { type Origin, resultTable, selectFrom, tolerating } from "../api/derived
 import { problemOf } from "../api/http";
 import { quoteText } from "../api/names";
 import { readRows } from "../api/sql";
-import { ALL_DOUBTS } from "../api/statement";
+import { ALL_DOUBTS, isCutOff } from "../api/statement";
 import { range, unique } from "../lib/lists";
 import { type Cell, isTemporal } from "../lib/values";
 import { charts } from "../text/charts";
@@ -200,17 +200,33 @@ async function histogram(origin: Origin, data: Data, abort: AbortSignal): Promis
   return { ...histogramOf(data, bins, rows.slice(0, limit)), caveats, warnings };
 }
 
+/** Returns up to some rows of the whole answer, which may have more than the screen's result, and the number of all. */
+async function firstRows(origin: Origin, head: Data, most: number, abort: AbortSignal) {
+  const { id, rows: all } = origin.query;
+  if (!isCutOff(origin.statement, all)) {
+    const wanted = Math.min(most, all);
+    const { rows } = wanted <= head.rows.length ? head : await readRows(id, 0, wanted);
+    return { rows: rows.slice(0, wanted), all };
+  }
+
+  const { rows } = await selectFrom(origin, `${origin.statement.sql}\nLIMIT ${most}`, abort);
+  if (rows.length < most) return { rows, all: rows.length };
+  const counted = await selectFrom(origin, `SELECT COUNT(*) FROM ${resultTable(origin)}`, abort);
+  return { rows, all: Number(counted.rows[0][0]) };
+}
+
 /** Completes the description of a result's first rows to all that its chart needs. */
 export async function loadData(origin: Origin, head: Data, abort: AbortSignal): Promise<Data> {
   const { layout } = head;
   if (layout.kind === "histogram") return histogram(origin, head, abort);
   if (isComputed(layout)) return (isSpread(layout.kind) ? percentiles : combined)(origin, head, abort);
 
-  const { id, rows: all } = origin.query;
-  const wanted = Math.min(maxRows(layout.kind), all);
+  const { rows, all } = await firstRows(origin, head, maxRows(layout.kind), abort);
+  // A hospital without results has no unit either, and needs no chart of its own for that.
+  const isBlank = (row: Cell[]) => [layout.facet, ...layout.ys].every((i) => row[i] === null);
   return {
     ...head,
-    rows: wanted <= head.rows.length ? head.rows.slice(0, wanted) : (await readRows(id, 0, wanted)).rows,
-    caveats: wanted < all ? [charts.partial(wanted, all)] : [],
+    rows: rows.filter((row) => !isBlank(row)),
+    caveats: rows.length < all ? [charts.partial(rows.length, all)] : [],
   };
 }

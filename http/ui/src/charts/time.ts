@@ -40,6 +40,15 @@ function parse(cell: string): [ms: number, grain?: Grain] {
   return week ? [startOfWeek(Number(week[1]), Number(week[2])), "week"] : [NaN];
 }
 
+/** Returns when the year, quarter, month, week, day or hour with a label begins and ends. Other labels give NaN. */
+export function spanOfLabel(label: string): [from: number, to: number] {
+  const [start, grain] = parse(label);
+  if (grain === "year" || grain === "quarter" || grain === "month") {
+    return [start, startOfMonth(monthsTo(start) + MONTHS_IN[grain])];
+  }
+  return [start, start + (grain === "week" ? WEEK_MS : label.includes(":") ? DAY_MS / 24 : DAY_MS)];
+}
+
 /** Four digits could be a code or a count, so they are years only if the column's name says so. */
 export function isTime(cells: Cell[], { name }: Column): boolean {
   const filled = cells.filter((cell) => cell !== null);

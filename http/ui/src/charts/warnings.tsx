@@ -6,6 +6,7 @@ import type { Warning } from "../api/types";
 import { formatPeriod, sentence } from "../lib/format";
 import { WARNINGS_PAGE } from "../lib/manual";
 import { groupBy, unique } from "../lib/lists";
+import { plainMessage } from "../lib/messages";
 import { route } from "../state/route";
 import { warningText } from "../text/names";
 import { openDialog } from "../widgets/dialog";
@@ -44,11 +45,8 @@ export function inReadersWords(warning: Warning, labelOf = columnLabel): string 
       .replace(/(?<=incomplete for |\), ).+?(?= \()/g, (code) => hospitalNames.value.get(code) ?? code);
     return sentence(named.replace(/\b\d{4}-\d\d\b(?!-)/g, (month) => formatPeriod(month))) + ".";
   }
-  const [finding, ...advice] = message.split("; ");
-  return (
-    warningText.byCode[code] ??
-    sentence([finding, ...advice.filter((part) => !/[A-Z]{3}|assay /.test(part))].join("; "))
-  );
+  const [finding, ...advice] = plainMessage(message).split("; ");
+  return warningText.byCode[code] ?? sentence([finding, ...advice.filter((part) => !/[A-Z]{3}/.test(part))].join("; "));
 }
 
 /** Adds those of a statement about a result, which repeats most of the result's own. */

@@ -4,6 +4,7 @@ import { formatDuration, formatTime, sentence } from "../lib/format";
 import { SETUP_PAGES } from "../lib/manual";
 import { useList } from "../state/load";
 import { clusterText } from "../text/cluster";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { tableText } from "../text/tables";
 import { Action, Confirm } from "../widgets/form";
@@ -64,7 +65,7 @@ export function MirrorAndBackups({ mirror }: { mirror?: Mirror }) {
       <Card title={clusterText.mirror}>
         <Facts
           items={[
-            [t.deliveries.status, statusOf(mirror)],
+            [deliveryText.status, statusOf(mirror)],
             [clusterText.oldestUnmirrored, age ? clusterText.ago(formatDuration(age)) : clusterText.none],
             [clusterText.lastListed, mirror.listed_at ? formatTime(mirror.listed_at) : clusterText.notYet],
             [clusterText.lastVerified, mirror.verified_at ? formatTime(mirror.verified_at) : clusterText.notYet],

@@ -2,7 +2,7 @@ import { call, v1 } from "../api/http";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { clusterText } from "../text/cluster";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { Action, Confirm } from "../widgets/form";
 import { Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
@@ -87,7 +87,7 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
         columns={[
           [clusterText.node, (n) => <b>{n.id}</b>],
           [
-            t.deliveries.status,
+            deliveryText.status,
             (n) => (
               <>
                 <Badge state={n.state} /> {n.problem && <Notes notes={[n.problem]} />}

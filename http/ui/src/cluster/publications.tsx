@@ -2,7 +2,7 @@ import { read, v1 } from "../api/http";
 import type { Version } from "../api/version";
 import { formatBytes, sentence } from "../lib/format";
 import { useList, useLoad } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { publicationText as text } from "../text/publications";
 import { Edit, type Values } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
@@ -103,7 +103,7 @@ export function Publications() {
                 items={all}
                 empty={text.noTables}
                 columns={[
-                  [t.deliveries.table, (p) => p.table],
+                  [deliveryText.table, (p) => p.table],
                   [text.published, stateOf],
                   [text.size, (p) => p.cost && formatBytes(p.cost.bytes)],
                 ]}

@@ -3,6 +3,7 @@ import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { clusterText } from "../text/cluster";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { tableText } from "../text/tables";
 import { publicationText } from "../text/publications";
@@ -65,7 +66,7 @@ export function ClusterScreen() {
                 large
                 items={[
                   [t.shell.tables, formatCount(cluster.tables)],
-                  [t.deliveries.rows, formatCount(cluster.rows)],
+                  [deliveryText.rows, formatCount(cluster.rows)],
                   [tableText.size, formatBytes(cluster.bytes)],
                   !!cluster.cold_bytes && [clusterText.cold, formatBytes(cluster.cold_bytes)],
                   [clusterText.copiesWanted, clusterText.copiesOf(cluster.members.length, cluster.replicas)],

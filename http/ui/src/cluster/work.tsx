@@ -5,7 +5,7 @@ import { formatCount, formatDuration, formatTime, sentence } from "../lib/format
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { clusterText } from "../text/cluster";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { answerText } from "../text/results";
 import { openDialog } from "../widgets/dialog";
 import { Action, Confirm } from "../widgets/form";
@@ -91,7 +91,7 @@ export function Jobs() {
           ({ subject: s = {} }) => [s.node, s.table, s.source, s.period].filter(Boolean).join(" · "),
         ],
         [
-          t.deliveries.status,
+          deliveryText.status,
           (job) =>
             job.ended_at ? (
               <Badge state={job.state} />

@@ -4,6 +4,7 @@ import { formatDay, formatPeriod, isMonth, monthsOf } from "../lib/format";
 import { unique } from "../lib/lists";
 import { dropTarget } from "../state/dropped";
 import { linkTo, linkWith, route } from "../state/route";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { month } from "../text/months";
 import { Icon } from "../widgets/icon";
@@ -60,7 +61,7 @@ export function Calendar({ table, source, slots, held, loading }: Props) {
         </>
       }
     >
-      {overdue > 0 && <Notice tone="info">{t.deliveries.missingElsewhere(overdue)}</Notice>}
+      {overdue > 0 && <Notice tone="info">{deliveryText.missingElsewhere(overdue)}</Notice>}
       <div class="calendar" {...dropTarget(linkTo("send", { table, source }))}>
         {periods.map((period) => (
           <Month
@@ -73,7 +74,7 @@ export function Calendar({ table, source, slots, held, loading }: Props) {
           />
         ))}
       </div>
-      <small class="muted">{t.deliveries.dropHint}</small>
+      <small class="muted">{deliveryText.dropHint}</small>
     </Card>
   );
 }
@@ -107,10 +108,10 @@ function Month({ period, slot, held, loading, story, send }: MonthProps) {
             ? t.rows(slot.rows)
             : month.noResults
           : received
-            ? t.deliveries.viewReceipt
+            ? deliveryText.viewReceipt
             : slot?.due_at
-              ? t.deliveries.due(formatDue(slot.due_at))
-              : t.deliveries.sendFile}
+              ? deliveryText.due(formatDue(slot.due_at))
+              : deliveryText.sendFile}
       </span>
     </a>
   );

@@ -1,4 +1,5 @@
 import { call, orMissing, read, v1 } from "../api/http";
+import { splitContacts } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { contactText as text } from "../text/answers";
@@ -18,7 +19,7 @@ export function Contacts({ source }: { source: string }) {
   if (!data) return <Failure error={error} retry={reload} />;
 
   async function save({ contacts }: Values, { stored }: { stored: Listed }) {
-    await call("POST", path, { body: { contacts: contacts.split("\n"), former: stored.contacts } });
+    await call("POST", path, { body: { contacts: splitContacts(contacts), former: stored.contacts } });
     notify(text.changed);
     reload();
   }

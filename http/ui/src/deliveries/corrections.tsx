@@ -6,7 +6,7 @@ import { unique } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { inTab, seal, unseal } from "../state/sealed";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { cells as text } from "../text/months";
 import { Form } from "../widgets/form";
 import { Card } from "../widgets/layout";
@@ -107,7 +107,7 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
 
   return (
     <div class="no-print">
-      <Card title={t.deliveries.correctTheRejectedRows}>
+      <Card title={deliveryText.correctTheRejectedRows}>
         {!!outcome?.saved && <Notice tone="good">{text.saved(outcome.saved)}</Notice>}
         {!!outcome?.held && <Notice tone="info">{text.held(outcome.held)}</Notice>}
         {!!outcome?.refused && <Notice tone="warn">{text.refused(outcome.refused)}</Notice>}
@@ -154,7 +154,7 @@ function Lines({ of, items, more, drafts, update }: LinesProps) {
         <caption>{title}</caption>
         <thead>
           <tr>
-            {[text.line, ...(names.length ? names : [t.deliveries.wholeRow])].map((name) => (
+            {[text.line, ...(names.length ? names : [deliveryText.wholeRow])].map((name) => (
               <th>{name}</th>
             ))}
           </tr>
@@ -250,15 +250,15 @@ function AsFile({ deliveries }: { deliveries: Correctable[] }) {
     <details>
       <summary>{text.asFile}</summary>
       <div class="stack">
-        <p>{t.deliveries.howToCorrect}</p>
+        <p>{deliveryText.howToCorrect}</p>
         {deliveries.map(({ delivery_id: id, table, source, period }) => (
           <div class="row middle">
             {deliveries.length > 1 && <b>{formatPeriod(period)}</b>}
             <a class="button" download href={v1`/deliveries/${id}/resend.csv?download=rejected-rows&plain_words=1`}>
-              {t.deliveries.downloadRejectedRows}
+              {deliveryText.downloadRejectedRows}
             </a>
             <a class="button" href={linkTo("send", { table, source, period, amends: id })}>
-              {t.deliveries.sendCorrectedRows}
+              {deliveryText.sendCorrectedRows}
             </a>
           </div>
         ))}

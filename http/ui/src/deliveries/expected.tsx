@@ -3,7 +3,7 @@ import { orMissing, read, readAll, v1 } from "../api/http";
 import type { Table } from "../api/types";
 import { formatPeriod, typeInWords } from "../lib/format";
 import { useLoad } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { Card } from "../widgets/layout";
 import { formatDue, type Slot } from "./calendar";
 
@@ -20,17 +20,17 @@ export function Expected({ table: { name, columns }, source, period }: Props) {
     if (!source) return "";
     const slots = await readAll<Slot>(v1`/coverage`, { table: name, source, period });
     const slot = slots.find(({ state, due_at }) => due_at && (period || state === "missing" || state === "expected"));
-    if (slot?.due_at) return t.deliveries.dueOn(formatPeriod(slot.period), formatDue(slot.due_at), isPast(slot.due_at));
+    if (slot?.due_at) return deliveryText.dueOn(formatPeriod(slot.period), formatDue(slot.due_at), isPast(slot.due_at));
 
     const rule = await read<{ due_day: number }>(v1`/tables/${name}/expectations`).catch(orMissing);
-    return rule ? t.deliveries.dueAfter(rule.due_day) : "";
+    return rule ? deliveryText.dueAfter(rule.due_day) : "";
   }, [name, source, period]);
   const units = useLoad(() => read<Record<string, string>>(v1`/tables/${name}/units`), [name]);
 
   return (
-    <Card title={t.deliveries.expectedBy(name)}>
+    <Card title={deliveryText.expectedBy(name)}>
       {due.data === undefined && !due.error ? <p class="loading">&nbsp;</p> : due.data && <p>{due.data}</p>}
-      <ul class="expected" aria-label={t.deliveries.columns}>
+      <ul class="expected" aria-label={deliveryText.columns}>
         {withoutCompanions(columns).map(({ name, type }) => (
           <li>
             <b>{name}</b>{" "}
@@ -38,7 +38,7 @@ export function Expected({ table: { name, columns }, source, period }: Props) {
           </li>
         ))}
       </ul>
-      <small class="muted">{t.deliveries.anyOrder}</small>
+      <small class="muted">{deliveryText.anyOrder}</small>
     </Card>
   );
 }

@@ -4,6 +4,7 @@ import type { Preview, Receipt } from "../api/types";
 import { formatCount, formatPeriod } from "../lib/format";
 import { useTestLabel } from "../names/lookup";
 import { linkTo } from "../state/route";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { sendText } from "../text/send";
 import { batch } from "../text/months";
@@ -30,17 +31,17 @@ export function Findings(props: Props) {
       <Facts
         large
         items={[
-          [t.deliveries.rowsInTheFile, formatCount(receipt.records_in)],
-          [t.deliveries.accepted, formatCount(receipt.accepted)],
-          [t.deliveries.rejected, formatCount(receipt.rejected)],
-          receipt.amended > 0 && [t.deliveries.correctedSince, formatCount(receipt.amended)],
-          !!receipt.deleted && [t.deliveries.deletedSince, formatCount(receipt.deleted)],
-          !!receipt.excluded && [t.deliveries.excluded, formatCount(receipt.excluded)],
+          [deliveryText.rowsInTheFile, formatCount(receipt.records_in)],
+          [deliveryText.accepted, formatCount(receipt.accepted)],
+          [deliveryText.rejected, formatCount(receipt.rejected)],
+          receipt.amended > 0 && [deliveryText.correctedSince, formatCount(receipt.amended)],
+          !!receipt.deleted && [deliveryText.deletedSince, formatCount(receipt.deleted)],
+          !!receipt.excluded && [deliveryText.excluded, formatCount(receipt.excluded)],
           ...resultCounts(receipt),
         ]}
       />
       {receipt.rejected > 0 && <Reasons receipt={receipt} />}
-      {receipt.lines_withheld && <Notice tone="info">{t.deliveries.linesWithheld}</Notice>}
+      {receipt.lines_withheld && <Notice tone="info">{deliveryText.linesWithheld}</Notice>}
       {receipt.months && (
         <List
           label={resultText.merged}
@@ -57,8 +58,8 @@ export function Findings(props: Props) {
                   </a>
                 ),
             ],
-            [t.deliveries.accepted, ({ accepted }) => formatCount(accepted)],
-            [t.deliveries.rejected, ({ rejected }) => formatCount(rejected)],
+            [deliveryText.accepted, ({ accepted }) => formatCount(accepted)],
+            [deliveryText.rejected, ({ rejected }) => formatCount(rejected)],
           ]}
         />
       )}
@@ -143,21 +144,21 @@ function Reasons({ receipt: { problems = [], first_rejects, rejected } }: { rece
   return (
     <>
       <List
-        label={t.deliveries.rejectedRowsByReason}
+        label={deliveryText.rejectedRowsByReason}
         items={problems}
         step={Infinity}
         columns={[
-          [t.deliveries.whyRejected, (p) => reasonInWords(p.reason)],
-          [t.deliveries.column, (p) => p.column ?? t.deliveries.wholeRow],
-          [t.deliveries.rows, (p) => formatCount(p.count)],
-          [t.deliveries.atLine, (p) => p.lines.join(", ") + (p.count > p.lines.length ? ", …" : "")],
+          [deliveryText.whyRejected, (p) => reasonInWords(p.reason)],
+          [deliveryText.column, (p) => p.column ?? deliveryText.wholeRow],
+          [deliveryText.rows, (p) => formatCount(p.count)],
+          [deliveryText.atLine, (p) => p.lines.join(", ") + (p.count > p.lines.length ? ", …" : "")],
           [
-            t.deliveries.example,
+            deliveryText.example,
             (p) => <RejectedLine line={p.lines[0]} {...first_rejects?.find((r) => r.line === p.lines[0])} />,
           ],
         ]}
       />
-      {unlisted > 0 && <p>{t.deliveries.otherReasons(unlisted)}</p>}
+      {unlisted > 0 && <p>{deliveryText.otherReasons(unlisted)}</p>}
     </>
   );
 }
@@ -171,14 +172,14 @@ export function Understood({
   return (
     <Facts
       items={[
-        !!dialect.format && [t.deliveries.format, dialect.format],
-        !!sheet && [t.deliveries.sheet, sheet],
-        text && [t.deliveries.encoding, dialect.charset.toUpperCase()],
-        text && [t.deliveries.separator, t.separators[dialect.delimiter] ?? dialect.delimiter],
-        [t.deliveries.titleLinesSkipped, preamble],
-        [t.deliveries.footerLinesSkipped, trailer],
+        !!dialect.format && [deliveryText.format, dialect.format],
+        !!sheet && [deliveryText.sheet, sheet],
+        text && [deliveryText.encoding, dialect.charset.toUpperCase()],
+        text && [deliveryText.separator, t.separators[dialect.delimiter] ?? dialect.delimiter],
+        [deliveryText.titleLinesSkipped, preamble],
+        [deliveryText.footerLinesSkipped, trailer],
         aside.length > 0 && [
-          t.deliveries.skippedText,
+          deliveryText.skippedText,
           <code>
             {aside
               .map((line) => line.text)

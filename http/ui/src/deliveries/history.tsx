@@ -4,24 +4,24 @@ import type { Delivery } from "../api/types";
 import { formatCount, formatPeriod, formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { ListCard, type ListColumn } from "../widgets/list";
 import { Badge } from "../widgets/notice";
 
 export const deliveryColumns: ListColumn<Delivery>[] = [
   [
-    t.deliveries.receipt,
+    deliveryText.receipt,
     (d) => (
       <a href={linkTo("receipt", { id: d.delivery_id })}>
-        {formatPeriod(d.period) || t.deliveries.noMonth} {d.amends && t.deliveries.correction}
+        {formatPeriod(d.period) || deliveryText.noMonth} {d.amends && deliveryText.correction}
       </a>
     ),
   ],
-  [t.deliveries.hospital, (d) => hospitalLabel(d.source)],
-  [t.deliveries.status, (d) => <Badge state={d.state} />],
-  [t.deliveries.rows, (d) => formatCount(d.accepted)],
-  [t.deliveries.rowsToCorrect, (d) => formatCount(d.open)],
-  [t.deliveries.received, (d) => formatTime(d.loaded_at)],
+  [deliveryText.hospital, (d) => hospitalLabel(d.source)],
+  [deliveryText.status, (d) => <Badge state={d.state} />],
+  [deliveryText.rows, (d) => formatCount(d.accepted)],
+  [deliveryText.rowsToCorrect, (d) => formatCount(d.open)],
+  [deliveryText.received, (d) => formatTime(d.loaded_at)],
 ];
 
 /** Five years of 2,000 hospitals are 120,000 files. */
@@ -40,14 +40,14 @@ export function DeliveryHistory({ table, source, refreshMs }: { table: string; s
     refreshMs,
   );
   const isCut = !source && newestFirst.data?.length === MAX_OF_ALL_HOSPITALS;
-  const note = isCut && <span class="muted">{t.deliveries.newestFiles(MAX_OF_ALL_HOSPITALS)}</span>;
+  const note = isCut && <span class="muted">{deliveryText.newestFiles(MAX_OF_ALL_HOSPITALS)}</span>;
   return (
     <ListCard
-      label={t.deliveries.filesReceived}
+      label={deliveryText.filesReceived}
       value={newestFirst}
-      empty={t.deliveries.noFiles}
+      empty={deliveryText.noFiles}
       step={source ? 12 : undefined}
-      columns={deliveryColumns.filter(([heading]) => !source || heading !== t.deliveries.hospital)}
+      columns={deliveryColumns.filter(([heading]) => !source || heading !== deliveryText.hospital)}
       tools={note}
     />
   );

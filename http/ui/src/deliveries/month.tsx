@@ -8,7 +8,7 @@ import { handOver } from "../state/dropped";
 import { useLoad } from "../state/load";
 import { linkTo, linkWith, route } from "../state/route";
 import { emptyMonth } from "../text/answers";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { sendText } from "../text/send";
 import { outcomeText } from "../text/reasons";
 import { month as text } from "../text/months";
@@ -114,8 +114,8 @@ function Month({ table, slot, entries, source, period, reload }: Story & Pick<Sl
           large
           items={[
             !!slot?.due_at && [text.due, formatDue(slot.due_at)],
-            [t.deliveries.rows, sum(rowsThatCount)],
-            [t.deliveries.rowsToCorrect, sum((d) => d.open)],
+            [deliveryText.rows, sum(rowsThatCount)],
+            [deliveryText.rowsToCorrect, sum((d) => d.open)],
           ]}
         />
         {!entries.length && <p>{text.nothingYet}</p>}
@@ -177,7 +177,7 @@ function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & {
         <div class="row no-print">
           {receipt && (
             <a class="button" href={linkTo("receipt", { id: delivery.delivery_id })}>
-              {t.deliveries.receipt}
+              {deliveryText.receipt}
             </a>
           )}
           {sends && state === "live" && undo && (

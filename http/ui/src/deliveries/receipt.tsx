@@ -6,7 +6,8 @@ import { formatPeriod, formatTime, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo, route } from "../state/route";
 import { correctedFile, emptyMonth } from "../text/answers";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
+import { optOutText } from "../text/optout";
 import { sendText } from "../text/send";
 import { outcomeText } from "../text/reasons";
 import { month } from "../text/months";
@@ -53,10 +54,10 @@ export function ReceiptScreen() {
   const value = useLoad(() => (job ? readExport(id, job) : readReceipt(id)), [id, job]);
   return (
     <Page
-      title={t.deliveries.receipt}
+      title={deliveryText.receipt}
       actions={
         <button class="quiet" onClick={() => print()}>
-          {t.deliveries.print}
+          {deliveryText.print}
         </button>
       }
     >
@@ -90,12 +91,12 @@ function Details({ receipt, reload }: Props) {
         {state && (
           <Notice tone={open > 0 ? "warn" : (toneOf(shownState(state, receipt)) ?? "info")}>
             <b>{outcomeOf(receipt)}</b>
-            {open > 0 && <p>{t.deliveries.stillOpen(open)}</p>}
+            {open > 0 && <p>{deliveryText.stillOpen(open)}</p>}
             {state === "held" && isFile && receipt.effect && <p>{receipt.effect}</p>}
             {state === "rejected" && <p>{endInWords(receipt.held_for)}</p>}
           </Notice>
         )}
-        {amends && <a href={linkTo("receipt", { id: amends })}>{t.deliveries.corrects}</a>}
+        {amends && <a href={linkTo("receipt", { id: amends })}>{deliveryText.corrects}</a>}
         {receipt.keeps_deletions ? (
           <p>{month.deletions(receipt.deleted ?? 0, receipt.filename)}</p>
         ) : receipt.question ? (
@@ -118,15 +119,15 @@ function Details({ receipt, reload }: Props) {
           onSaved={reload}
         />
       )}
-      <Card title={t.deliveries.forYourRecords}>
+      <Card title={deliveryText.forYourRecords}>
         <Facts
           items={[
             !!receipt.filename && [sendText.file, receipt.filename],
-            !!receipt.cut && [t.deliveries.rows, month.partOfFile(receipt.cut.file_records, receipt.cut.column)],
-            !!receipt.sent_by && [t.deliveries.sentBy, receipt.sent_by],
-            [t.deliveries.received, formatTime(receipt.loaded_at)],
-            [t.deliveries.deliveryNumber, <code>{receipt.delivery_id}</code>],
-            isFile && [t.deliveries.checksum, <code>{receipt.sha256}</code>],
+            !!receipt.cut && [deliveryText.rows, month.partOfFile(receipt.cut.file_records, receipt.cut.column)],
+            !!receipt.sent_by && [deliveryText.sentBy, receipt.sent_by],
+            [deliveryText.received, formatTime(receipt.loaded_at)],
+            [deliveryText.deliveryNumber, <code>{receipt.delivery_id}</code>],
+            isFile && [deliveryText.checksum, <code>{receipt.sha256}</code>],
           ]}
         />
         {isFile && <Understood file={receipt} />}
@@ -134,14 +135,21 @@ function Details({ receipt, reload }: Props) {
       {can("load") && (
         <div class="row no-print">
           <a class="button" href={linkTo("deliveries", { table, source })}>
-            {source || period ? t.deliveries.backToTheCalendar : t.deliveries.filesReceived}
+            {source || period ? deliveryText.backToTheCalendar : deliveryText.filesReceived}
           </a>
           {period && (
             <a class="button" href={linkTo("send", { table, source, period })}>
-              {t.deliveries.replace}
+              {deliveryText.replace}
             </a>
           )}
-          {editable && receipt.undo && <Undo delivery={{ ...receipt, delivery_id: receipt.undo }} reload={reload} />}
+          {/* Undoing one entry would leave the patient's others. */}
+          {table === "opt_outs" && !isFile ? (
+            <a class="button" href={linkTo("tables", { table })}>
+              {optOutText.withdrawThere}
+            </a>
+          ) : (
+            editable && receipt.undo && <Undo delivery={{ ...receipt, delivery_id: receipt.undo }} reload={reload} />
+          )}
         </div>
       )}
     </>
@@ -194,8 +202,8 @@ async function act(path: string, reload: () => void, params?: Params) {
 
 export function Undo({ delivery: { delivery_id: id, accepted, results, nothing_to_send }, reload }: Acting) {
   return (
-    <Confirm verb={t.deliveries.undoDelivery} run={() => act(v1`/deliveries/${id}/revert`, reload)}>
-      <p>{nothing_to_send ? emptyMonth.undoEffect : t.deliveries.undoEffect(accepted)}</p>
+    <Confirm verb={deliveryText.undoDelivery} run={() => act(v1`/deliveries/${id}/revert`, reload)}>
+      <p>{nothing_to_send ? emptyMonth.undoEffect : deliveryText.undoEffect(accepted)}</p>
       {results && <p>{resultText.undoEffect}</p>}
     </Confirm>
   );
@@ -219,8 +227,8 @@ export function Decision({ delivery, reload }: Acting) {
   if (!can("approve")) {
     return (
       <div class="row no-print">
-        <Confirm verb={t.deliveries.undoDelivery} run={() => decide("revert")}>
-          <p>{t.deliveries.withdrawEffect}</p>
+        <Confirm verb={deliveryText.undoDelivery} run={() => decide("revert")}>
+          <p>{deliveryText.withdrawEffect}</p>
         </Confirm>
       </div>
     );
@@ -237,16 +245,16 @@ export function Decision({ delivery, reload }: Acting) {
           </Confirm>
         </>
       ) : delivery.results?.reused ? (
-        <Confirm verb={t.deliveries.approve} run={() => decide("approve")}>
+        <Confirm verb={deliveryText.approve} run={() => decide("approve")}>
           <p>{resultText.approveReused(delivery.results.reused)}</p>
         </Confirm>
       ) : (
         <Action primary run={() => decide("approve")}>
-          {t.deliveries.approve}
+          {deliveryText.approve}
         </Action>
       )}
-      <Confirm verb={t.deliveries.decline} run={(values) => decide("reject", values)}>
-        <Input name="reason" label={t.deliveries.reason} required />
+      <Confirm verb={deliveryText.decline} run={(values) => decide("reject", values)}>
+        <Input name="reason" label={deliveryText.reason} required />
       </Confirm>
     </div>
   );

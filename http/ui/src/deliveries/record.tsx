@@ -3,7 +3,7 @@ import { call, read, v1 } from "../api/http";
 import type { Table } from "../api/types";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { sendText } from "../text/send";
 import { tableText } from "../text/tables";
 import { sources as text } from "../text/sources";
@@ -24,7 +24,7 @@ interface Props {
 
 const optionLabels = {
   tz: sendText.timeZone,
-  encoding: t.deliveries.encoding,
+  encoding: deliveryText.encoding,
   null: sendText.nullWord,
   sheet: sendText.excelSheet,
 };

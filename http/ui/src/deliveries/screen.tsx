@@ -6,6 +6,7 @@ import type { Delivery, Job, Table } from "../api/types";
 import { useList, useLoad } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { recall } from "../state/storage";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { Select } from "../widgets/form";
 import { Icon } from "../widgets/icon";
@@ -31,7 +32,7 @@ export function DeliveriesScreen() {
         if (all.some(({ name, reference }) => reference && name === table)) return <Versions table={table} />;
         if (!names.length)
           return (
-            <Page title={t.deliveries.welcomeToAssay}>
+            <Page title={deliveryText.welcomeToAssay}>
               <NoTables />
             </Page>
           );
@@ -50,7 +51,7 @@ function Versions({ table }: { table: string }) {
       title={table}
       actions={
         <a class="button primary" href={linkTo("send", { table })}>
-          {t.deliveries.sendAFile}
+          {t.shell.sendAFile}
         </a>
       }
     >
@@ -88,25 +89,25 @@ function Overview({ tables, table, own, definition }: OverviewProps) {
 
   return (
     <Page
-      title={own ? t.deliveries.myDeliveries : t.deliveries.deliveries}
-      about={t.deliveries.monthlyFiles(table, own?.length === 1 ? hospitalLabel(source) : undefined)}
+      title={own ? deliveryText.myDeliveries : deliveryText.deliveries}
+      about={deliveryText.monthlyFiles(table, own?.length === 1 ? hospitalLabel(source) : undefined)}
       actions={
         <a class="button primary" href={linkTo("send", { table, source })}>
           <Icon of={Upload} />
-          {t.deliveries.sendAFile}
+          {t.shell.sendAFile}
         </a>
       }
     >
-      {!own && all.data?.partial && <Notice tone="info">{t.deliveries.partialCoverage}</Notice>}
+      {!own && all.data?.partial && <Notice tone="info">{deliveryText.partialCoverage}</Notice>}
       {unfinished && (
         <Notice tone="info">
-          {t.deliveries.unfinished} <a href={unfinished}>{t.deliveries.continue}</a>
+          {deliveryText.unfinished} <a href={unfinished}>{deliveryText.continue}</a>
         </Notice>
       )}
       <div class="row">
         {tables.length > 1 && (
           <Select
-            label={t.deliveries.table}
+            label={deliveryText.table}
             value={table}
             choices={tables}
             onChange={(table) => navigate(linkTo("deliveries", { table }))}
@@ -114,7 +115,7 @@ function Overview({ tables, table, own, definition }: OverviewProps) {
         )}
         {source && own?.length !== 1 && (
           <Select
-            label={t.deliveries.hospital}
+            label={deliveryText.hospital}
             value={source}
             choices={(sources ?? [source]).map(hospitalChoice)}
             onChange={(source) => setParams({ source })}

@@ -3,24 +3,29 @@
 import type { Delivery, Receipt } from "../api/types";
 import { formatPeriod, sentence } from "../lib/format";
 import { unique } from "../lib/lists";
-import { t } from "../text/en";
+import { plainMessage } from "../lib/messages";
+import { deliveryText } from "../text/deliveries";
 import { month } from "../text/months";
 import { reasonText } from "../text/reasons";
 
-/** Drops the advice for the command line from a message: "a is odd; declare skip=0" becomes "A is odd". */
+/** A clerk writes no SQL either. */
 export const plainWords = (message: string) =>
-  sentence(message.replace(/; [^;\n]*(\w=|assay |[A-Z]{5} [A-Z]{3})[^;\n]*/g, "").replace(/(?<!")\bNULL\b/g, "empty"));
+  sentence(
+    plainMessage(message)
+      .replace(/; [^;\n]*[A-Z]{5} [A-Z]{3}[^;\n]*/g, "")
+      .replace(/(?<!")\bNULL\b/g, "empty"),
+  );
 
 const OVERTAKEN = "a later file of its slot came";
 
 /** Says why a held delivery no longer waits. Any other reason is a steward's own. */
 export const endInWords = (reason = "") =>
-  reason.startsWith(OVERTAKEN) ? t.deliveries.overtaken : reason.replace(/^withdrawn by/, t.deliveries.withdrawnBy);
+  reason.startsWith(OVERTAKEN) ? deliveryText.overtaken : reason.replace(/^withdrawn by/, deliveryText.withdrawnBy);
 
 /** Explains why a row was rejected. */
 export function reasonInWords(reason: string): string {
   const scale = /more fraction digits.*DECIMAL\(\d+,(\d+)\)/.exec(reason);
-  if (scale) return t.deliveries.tooManyDecimals(Number(scale[1]));
+  if (scale) return deliveryText.tooManyDecimals(Number(scale[1]));
 
   const known = Object.keys(reasonText).find((phrase) => reason.includes(phrase));
   return known ? reasonText[known] : sentence(reason.replace(/ \([A-Z]+[\d(,)]*\)$/, ""));
@@ -42,23 +47,23 @@ type Facts = Pick<Receipt, "warnings" | "comparison" | "period">;
 function warningInWords(warning: string, { comparison, period, warnings }: Facts): string {
   const change = comparison?.differences?.find((d) => warning.startsWith(d.text));
   const earlier = formatPeriod(comparison?.period ?? "");
-  if (change?.check === "rows") return t.deliveries.rowsDiffer(Number(change.now), Number(change.before), earlier);
+  if (change?.check === "rows") return deliveryText.rowsDiffer(Number(change.now), Number(change.before), earlier);
 
   const [, column, now, before] = /^column (".*") is NULL in (.*) of the rows, (.*?) before/.exec(warning) ?? [];
   if (column) {
     const absent = warnings.some((other) => other.startsWith(`the file has no column ${column}`));
-    return absent ? "" : t.deliveries.emptyDiffers(column, now, before, earlier);
+    return absent ? "" : deliveryText.emptyDiffers(column, now, before, earlier);
   }
 
   const footer = /^the last (\d+ )?records? w\w+ set aside as a trailer/.exec(warning);
-  if (footer) return t.deliveries.footerSkipped(Number(footer[1] ?? 1));
+  if (footer) return deliveryText.footerSkipped(Number(footer[1] ?? 1));
 
   const missing = /^the file has no column (".*"): it is NULL/.exec(warning);
-  if (missing) return t.deliveries.columnMissing(missing[1]);
+  if (missing) return deliveryText.columnMissing(missing[1]);
 
   const dates = /^no row has a date in period .* ranges from (\S+) to ([\d-]+); [^(]*$/.exec(warning);
   return dates
-    ? t.deliveries.wrongMonth(formatPeriod(period), dates[1], dates[2])
+    ? deliveryText.wrongMonth(formatPeriod(period), dates[1], dates[2])
     : plainWords(warning).replace(/period (\d{4}-\d\d)(?!-)/g, (_, named) => formatPeriod(named));
 }
 

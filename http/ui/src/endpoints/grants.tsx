@@ -49,7 +49,7 @@ export function NewToken({ name }: { name: string }) {
     <Confirm verb={accessText.createToken} run={create}>
       <p>{endpointText.tokenNote}</p>
       {can("administer") && <Input name="user" label={accessText.user} value={me.value.name} required />}
-      <Input name="days" type="number" label={accessText.daysValid} value="30" required />
+      <Input name="days" type="number" min={1} label={accessText.daysValid} value="30" required />
     </Confirm>
   );
 }

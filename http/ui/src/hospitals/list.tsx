@@ -4,6 +4,7 @@ import { call, v1 } from "../api/http";
 import { can, createsIn, me } from "../api/me";
 import { createNew } from "../api/version";
 import { formatPeriod, sentence } from "../lib/format";
+import { splitContacts } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { accessText } from "../text/access";
@@ -16,7 +17,7 @@ import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
 
-const entryOf = ({ contacts, ...rest }: Values) => ({ ...rest, contacts: contacts.split("\n") });
+const entryOf = ({ contacts, ...rest }: Values) => ({ ...rest, contacts: splitContacts(contacts) });
 
 export function HospitalList() {
   const hospitals = useHospitals();

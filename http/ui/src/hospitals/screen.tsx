@@ -9,6 +9,7 @@ import { openEditor } from "../schedules/editor";
 import { useLoad, useTables } from "../state/load";
 import { linkTo, linkWith, navigate, redirect, route, setParams } from "../state/route";
 import { adoptStyles } from "../state/style";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { hospitalText as words } from "../text/hospitals";
 import { Action, Input, Select } from "../widgets/form";
@@ -31,7 +32,7 @@ export function HospitalsScreen() {
       {(all) => {
         const tables = all.filter(takesDeliveries);
         return (
-          <Page title={all.length ? words.title : t.deliveries.welcomeToAssay}>
+          <Page title={all.length ? words.title : deliveryText.welcomeToAssay}>
             <Tabs
               label={words.title}
               tabs={[
@@ -75,7 +76,7 @@ function Overview({ tables, table }: { tables: Table[]; table: string }) {
         <div class="row">
           {tables.length > 1 && (
             <Select
-              label={t.deliveries.table}
+              label={deliveryText.table}
               value={table}
               choices={tables.map(({ name }) => name)}
               onChange={(table) => navigate(linkTo("hospitals", { table }))}

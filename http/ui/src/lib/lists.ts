@@ -9,6 +9,16 @@ export const splitList = (text = "") =>
     .map((item) => item.trim())
     .filter(Boolean);
 
+/** Splits mail addresses and URLs at blanks and commas, and at the semicolons that mail programs put between them. */
+export const splitAddresses = (text = "") =>
+  text
+    .split(/[\s,]+/)
+    .flatMap((item) => (item.includes("://") ? item.replace(/;$/, "") : item.split(";")))
+    .filter(Boolean);
+
+/** A contact may have a name before its address, with blanks and commas. */
+export const splitContacts = (text: string) => text.split(/[;\n]/);
+
 export function extent(values: number[]): [number, number] {
   return [values.reduce((a, b) => Math.min(a, b), Infinity), values.reduce((a, b) => Math.max(a, b), -Infinity)];
 }

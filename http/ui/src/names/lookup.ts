@@ -133,7 +133,8 @@ export async function withNames(
     const isHospital = each.type === "VARCHAR" && /(^|_)(hospital|source)$/i.test(each.name);
     // In SQL that a person wrote for UTC, a computed time may be a local one already.
     const { screen } = route.value;
-    const isInstant = each.type === "TIMESTAMP" && screen !== "sql" && (screen === "ask" || !!column);
+    const isInstant =
+      each.type === "TIMESTAMP" && screen !== "sql" && (screen === "ask" || screen === "schedules" || !!column);
     const results = (table ? [table] : used).map((name) => resultsNamed(name, tables)).find(Boolean);
     const bands = screen !== "sql" && bandNames(head.rows.map((row) => row[i]));
     if (bands) return { ...each, names: bands, hidesCodes: true };

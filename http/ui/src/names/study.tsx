@@ -1,10 +1,14 @@
 // Says whose rows an answer rests on. A member reads a table through a study even without having chosen one.
 
-import { grantedSources, me, studyTitle } from "../api/me";
+import { working } from "../api/http";
+import { grantedSources, me, myStudies, studyTitle } from "../api/me";
 import { hospitalLabel } from "../api/hospitals";
 import type { Table } from "../api/types";
 import { unique } from "../lib/lists";
+import { workIn } from "../state/identity";
+import { route, setParams } from "../state/route";
 import { cohortText } from "../text/research";
+import { Notice } from "../widgets/notice";
 
 /** The study through which the user reads some tables, for pages that have no query to tell them. */
 export function studyOf(tables: string[]): string | undefined {
@@ -28,4 +32,25 @@ export function allPatientsOf(table: Pick<Table, "name" | "database">, study = s
   if (study) return cohortText.allPatientsOf(studyTitle(study));
   const hospitals = grantedSources("select", table) ?? [];
   return hospitals.length ? cohortText.allPatientsOfHospitals(hospitals.map(hospitalLabel)) : cohortText.allPatients;
+}
+
+/** Returns the study in which a stored question was asked, if the reader would now get other rows for it. */
+export function otherStudy({ study, table }: Record<string, string | undefined>): string | undefined {
+  const through = table ? [studyOf([table])] : Object.values(me.value.study_tables ?? {});
+  const isRead = working.study ? working.study === study : through.includes(study);
+  return isRead || route.value.params.own_rights ? undefined : study;
+}
+
+/** Stands in place of the answer to such a question. */
+export function OtherStudy({ study }: { study: string }) {
+  const isMember = myStudies.value.has(study);
+  return (
+    <Notice tone="info">
+      <p>{(isMember ? cohortText.askedInStudy : cohortText.askedInOthersStudy)(studyTitle(study))}</p>
+      <div class="row">
+        {isMember && <button onClick={() => workIn(study)}>{cohortText.workInStudy}</button>}
+        <button onClick={() => setParams({ own_rights: "1" })}>{cohortText.askOwnRows}</button>
+      </div>
+    </Notice>
+  );
 }

@@ -112,5 +112,3 @@ export const plainName = (text: string) =>
     .match(/[a-z0-9]+/g)
     ?.join("_")
     .slice(0, 40) ?? text;
-
-export const ONLY_NEW = { "If-None-Match": "*" };

@@ -1,7 +1,9 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { readAllHospitalNames } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
 import { me } from "../api/me";
+import { createTitled } from "../api/version";
 import { splitList } from "../lib/lists";
 import { cohortChoice, useCohorts } from "../names/cohort";
 import { useLoad } from "../state/load";
@@ -13,7 +15,7 @@ import { Checkbox, type Choice, Form, Input, Select, TextArea, type Values } fro
 import { HospitalsInput } from "../widgets/hospital";
 import { Page } from "../widgets/layout";
 import { Await } from "../widgets/notice";
-import { type Entry, ONLY_NEW, plainName, type Study, usePatientTables } from "./api";
+import { type Entry, type Study, usePatientTables } from "./api";
 import { cohortInURL } from "./draft";
 import { MembersInput, linesIn, TestsInput } from "./scope";
 import { cohortInWords } from "./words";
@@ -69,13 +71,16 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
   const [start] = useState(() => recall<Values | null>(draft, null) ?? initialValues(old, entries));
   const [lists, setLists] = useState(start);
   const given = old?.cohort ?? cohortInURL();
-  const [chosen, setChosen] = useState(start.cohort ?? (given ? GIVEN : ""));
+  // A draft has its own choice of patients only if it was begun from the same cohort.
+  const origin = JSON.stringify(given ?? null);
+  const [chosen, setChosen] = useState(start.origin === origin ? start.cohort : given ? GIVEN : "");
+  const hospitals = useLoad(readAllHospitalNames, []).data;
   const saved = useCohorts().data ?? [];
   const cohort = chosen === GIVEN ? given : saved.find(({ name }) => name === chosen);
 
   async function send(values: Values) {
     if (chosen && !cohort) throw new Error(text.chooseCohort);
-    const name = old?.name ?? plainName(values.name);
+    if (!old && values.end < new Date().toLocaleDateString("sv")) throw new Error(text.endHasPassed);
     const tables = entries.map(({ table, columns }) => ({
       table,
       columns: columns.map((column) => column.name).filter((column) => values[boxOf(table, column)]),
@@ -93,10 +98,11 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
       ethics_approval: values.ethics || undefined,
       members: splitList(values.members),
       version: old?.version,
-      title: values.name === name ? undefined : values.name,
+      title: values.name === old?.name ? undefined : values.name,
       strict_warnings: !!values.strict || undefined,
     };
-    await call("PUT", v1`/studies/${name}`, { body, headers: old ? {} : ONLY_NEW });
+    if (old) await call("PUT", v1`/studies/${old.name}`, { body });
+    const name = old?.name ?? (await createTitled("study", values.name, body));
     remember(draft, null, sessionStorage);
     navigate(linkTo("study", { name }));
   }
@@ -120,6 +126,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
     <div class="card application" onInput={keepDraft}>
       <Form verb={old ? cohortText.save : text.send} action={send} reload={reload}>
         {old && <p>{text.changeNote}</p>}
+        <input type="hidden" name="origin" value={origin} />
         <Step title={text.parts.what}>
           <Input {...field("name", text.name)} required />
           <TextArea {...field("purpose", text.purpose)} />
@@ -140,7 +147,11 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
               ))}
             </div>
           )}
-          <HospitalsInput {...list("hospitals", text.hospitalsField)} placeholder={text.allHospitals} />
+          <HospitalsInput
+            {...list("hospitals", text.hospitalsField)}
+            list={hospitals}
+            placeholder={text.allHospitals}
+          />
         </Step>
         <Step title={text.parts.data}>
           {entries.map(({ table, columns, subject, measure }, i) => (

@@ -44,6 +44,8 @@ interface Props {
   description: Description;
   cohorts: Described[];
   entries: Entry[];
+  /** The tests of which the study has no result. */
+  absent: string[];
 }
 
 /** The table itself counts the limits, words and other units. */
@@ -54,30 +56,28 @@ const ROUNDED: Intl.NumberFormatOptions = {
   maximumFractionDigits: 0,
   roundingPriority: "morePrecision",
 };
-const EXACT: Intl.NumberFormatOptions = { maximumSignificantDigits: 21 };
 
-function boundInWords({ value, sign }: Spread["mean"], digits: Intl.NumberFormatOptions): string {
+function boundInWords({ value, sign }: Spread["mean"], digits = ROUNDED): string {
   if (sign === "?" || value === null) return text.undetermined;
   return signAt([sign], 0) + new Intl.NumberFormat(t.locale, digits).format(value as `${number}`);
 }
 
-/** Gives the figures of one cell the same number of decimals: "7.0 [5.9, 7.7]". A download keeps each as it is. */
-function alike(figures: Spread["mean"][], digits: Intl.NumberFormatOptions): Intl.NumberFormatOptions {
-  if (digits !== ROUNDED) return digits;
-  const decimals = figures.map(({ value }) => boundInWords({ value, sign: "=" }, digits).split(".")[1]?.length ?? 0);
+/** Gives the figures of one cell the same number of decimals: "7.0 [5.9, 7.7]". */
+function alike(figures: Spread["mean"][]): Intl.NumberFormatOptions {
+  const decimals = figures.map(({ value }) => boundInWords({ value, sign: "=" }).split(".")[1]?.length ?? 0);
   return { minimumFractionDigits: Math.max(...decimals), maximumFractionDigits: Math.max(...decimals) };
 }
 
-function spreadInWords({ quartiles }: Spread, digits: Intl.NumberFormatOptions): string {
+function spreadInWords({ quartiles }: Spread): string {
   if (quartiles[1].value === null) return "–";
-  const [lower, median, upper] = quartiles.map((each) => boundInWords(each, alike(quartiles, digits)));
+  const [lower, median, upper] = quartiles.map((each) => boundInWords(each, alike(quartiles)));
   return `${median} [${lower}, ${upper}]`;
 }
 
-function meanInWords({ mean, deviation }: Spread, digits: Intl.NumberFormatOptions): string {
+function meanInWords({ mean, deviation }: Spread): string {
   if (mean.value === null) return "–";
   if (mean.sign === "?") return text.undetermined;
-  return `${boundInWords(mean, digits)} (${boundInWords({ value: deviation, sign: "=" }, digits)})`;
+  return `${boundInWords(mean)} (${boundInWords({ value: deviation, sign: "=" })})`;
 }
 
 const withShare = (n: number, { patients }: Figures) =>
@@ -90,7 +90,7 @@ const labelOf = ({ description, entries }: Props, test: string) =>
   );
 
 /** A line is about a characteristic, or about a part of the one above it. It has a cell for each cohort. */
-function linesOf(props: Props, all: Figures[], digits: Intl.NumberFormatOptions) {
+function linesOf(props: Props, all: Figures[]) {
   const { description } = props;
   const lines: { label: string; isPart?: boolean; cells: string[] }[] = [];
   const add = (label: string, cell: (figures: Figures) => string) => lines.push({ label, cells: all.map(cell) });
@@ -98,8 +98,8 @@ function linesOf(props: Props, all: Figures[], digits: Intl.NumberFormatOptions)
     lines.push({ label, isPart: true, cells: all.map((figures) => withShare(count(figures), figures)) });
 
   function addSpread(label: string, column: string) {
-    add(label, (figures) => spreadInWords(figures.spreadOf(column), digits));
-    const means = all.map((figures) => meanInWords(figures.spreadOf(column), digits));
+    add(label, (figures) => spreadInWords(figures.spreadOf(column)));
+    const means = all.map((figures) => meanInWords(figures.spreadOf(column)));
     lines.push({ label: text.mean, isPart: true, cells: means });
     for (const part of ["limits", "missing", "words", "otherUnit"] as const) {
       const count = (figures: Figures) => figures.spreadOf(column)[part];
@@ -126,7 +126,8 @@ function linesOf(props: Props, all: Figures[], digits: Intl.NumberFormatOptions)
   );
   testColumns(description).forEach((column, i) => {
     const { test, unit } = description.tests[i];
-    addSpread([labelOf(props, test), unit].filter(Boolean).join(", "), column);
+    if (props.absent.includes(test)) add(labelOf(props, test), () => text.notInStudy);
+    else addSpread([labelOf(props, test), unit].filter(Boolean).join(", "), column);
   });
   return lines;
 }
@@ -143,7 +144,7 @@ function dictionaryOf(props: Props, cohort: Described) {
   const words = text.dictionary;
   const sourceOf = ({ table, column }: Source) => `${table.name}.${column}`;
 
-  const rows = [["patient", words.patient(cohortInWords(cohort, entries).join("; ")), null, null]];
+  const rows = [["patient", words.patient(cohortInWords(cohort, entries).join("; ") || cohort.title), null, null]];
   if (cohort.index_sql) rows.push(["index_time", words.index, null, null]);
   if (age) rows.push(["age", `${words.age} ${timeOfTrait(age, cohort)}`, words.years, sourceOf(age)]);
   if (sex) rows.push(["sex", `${text.sex} ${timeOfTrait(sex, cohort)}`, null, sourceOf(sex)]);
@@ -238,14 +239,11 @@ function FigureTable(props: Props & { figures: Figures[]; ties: Warning[] }) {
     cohorts,
     figures,
   } = props;
-  const lines = linesOf(props, figures, ROUNDED);
+  const lines = linesOf(props, figures);
   const study = studyBehind(props.description);
   const headings = [text.characteristic];
   for (const { title } of cohorts) headings.push(freeName(title, headings));
-  const exact = linesOf(props, figures, EXACT).map(({ label, isPart, cells }) => [
-    isPart ? `  ${label}` : label,
-    ...cells,
-  ]);
+  const cells = lines.map(({ label, isPart, cells }) => [isPart ? `  ${label}` : label, ...cells]);
   const notes = [
     text.figures,
     lines.some(({ cells }) => /[≤≥]/.test(cells.join())) && text.bounds,
@@ -262,7 +260,7 @@ function FigureTable(props: Props & { figures: Figures[]; ties: Warning[] }) {
           primary
           label={text.downloadTable}
           name={text.heading}
-          sql={constantSQL(headings, exact)}
+          sql={constantSQL(headings, cells)}
           study={study}
           notes={props.ties}
         />

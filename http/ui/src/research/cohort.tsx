@@ -7,6 +7,7 @@ import { call, read, v1 } from "../api/http";
 import { createsIn, studyTitle } from "../api/me";
 import { selectRows } from "../api/sql";
 import { ALL_DOUBTS } from "../api/statement";
+import { createTitled } from "../api/version";
 import { unique } from "../lib/lists";
 import { StudyNote, studyOf } from "../names/study";
 import { ShownSQL } from "../results/shown";
@@ -24,7 +25,7 @@ import { Card, InPageHead, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Failure, Notice } from "../widgets/notice";
 import { Menu } from "../widgets/popover";
-import { type CohortCount, type Count, type Entry, ONLY_NEW, plainName, usePatientTables } from "./api";
+import { type CohortCount, type Count, type Entry, usePatientTables } from "./api";
 import { Attrition } from "./attrition";
 import { CriterionFields, startWith } from "./criterion";
 import { lacksStandard, withDeliveredTests } from "./delivered";
@@ -173,17 +174,17 @@ function IndexChoice({ cohort, onChange }: { cohort: Cohort; onChange(next: Coho
 }
 
 function Saving({ saved, cohort, reload }: Props & { cohort: Cohort }) {
-  async function save(name: string, title?: string, version?: number) {
-    await call("PUT", v1`/cohorts/${name}`, { body: { title, ...cohort, version }, headers: version ? {} : ONLY_NEW });
+  function open(name: string) {
     navigate(linkTo("cohort", { name, delivered: route.value.params.delivered }));
     reload();
   }
+  const save = ({ name, title, version }: SavedCohort) =>
+    call("PUT", v1`/cohorts/${name}`, { body: { title, ...cohort, version } }).then(() => open(name));
+  const saveAs = (title: string) => createTitled("cohort", title, { title, ...cohort }).then(open);
   return (
     <>
-      {saved?.editable && cohortInURL() && (
-        <Action run={() => save(saved.name, saved.title, saved.version)}>{text.save}</Action>
-      )}
-      <Confirm verb={saved ? text.saveAs : text.save} run={({ title }) => save(plainName(title), title)}>
+      {saved?.editable && cohortInURL() && <Action run={() => save(saved)}>{text.save}</Action>}
+      <Confirm verb={saved ? text.saveAs : text.save} run={({ title }) => saveAs(title)}>
         <Input name="title" label={text.name} required />
       </Confirm>
     </>

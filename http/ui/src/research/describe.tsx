@@ -1,6 +1,7 @@
 // What to describe lives in the URL. Whatever it leaves out follows from the cohort, so one click gives a table.
 
 import { type Cohort, queriesOf, type SavedCohort } from "../api/cohorts";
+import { studyTitle } from "../api/me";
 import type { Column, Table } from "../api/types";
 import { PerPatientFields } from "../ask/patients";
 import { isAge, isBirth, isPerPatient, type PerPatient, type Scope } from "../ask/question";
@@ -8,20 +9,22 @@ import { hasIndex, possibleTakes } from "../ask/take";
 import { unique } from "../lib/lists";
 import { isNumeric, isTemporal } from "../lib/values";
 import { cohortChoice, useCohorts } from "../names/cohort";
+import { studyOf } from "../names/study";
 import { useLoad, useTables } from "../state/load";
-import { route, setParams } from "../state/route";
+import { linkTo, route, setParams } from "../state/route";
 import { parseJSON } from "../state/storage";
 import { cohortText, describeText as text, dictionaryText } from "../text/research";
 import { type Choice, Select } from "../widgets/form";
 import { Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
 import { type Entry, testLabel, usePatientTables } from "./api";
-import { Characteristics } from "./characteristics";
+import { Characteristics, type Described as DescribedCohort } from "./characteristics";
 import { TestPicker } from "./criterion";
-import { withDeliveredTests } from "./delivered";
+import { readDeliveredTests, withDeliveredTests } from "./delivered";
 import type { Description, Source } from "./description";
 import { cohortInURL } from "./draft";
 import { type FurtherChoice, FurtherFields, resolveFurther } from "./further";
+import { absentTests, everybodyIn, untestable } from "./within";
 
 const NONE = "-";
 
@@ -77,21 +80,72 @@ function chooseResult(scope: Scope, chosen: PerPatient): PerPatient {
   return hasIndex(scope) ? { take: best, from, to } : { take: best };
 }
 
+interface DescribedProps {
+  description: Description;
+  cohorts: (DescribedCohort & { lacking: string[] })[];
+  /** That of the table of results, with the tests as they are described. */
+  entry: Entry;
+  entries: Entry[];
+  absent: string[];
+}
+
+function Described({ cohorts, entry, entries, ...props }: DescribedProps) {
+  const labelsOf = (tests: string[]) => tests.map((test) => testLabel(test, entry));
+  const unknown = cohorts.find(({ lacking }) => lacking.length);
+  if (!cohorts.length) return <p>{text.chooseCohort}</p>;
+  if (unknown) {
+    return (
+      <Notice tone="warn">
+        <p>{text.lacksCriterion(unknown.title, labelsOf(unknown.lacking))}</p>
+        <a class="button" href={linkTo("describe")}>
+          {text.describeAll}
+        </a>
+      </Notice>
+    );
+  }
+
+  const whole = cohorts.find(({ whole_study }) => whole_study);
+  const remarks = [
+    whole && text.wholeStudy,
+    whole?.index && cohorts.length === 1 && !whole.index_sql && text.noIndexInStudy,
+    props.absent.length > 0 && text.studyLacks(labelsOf(props.absent)),
+  ].filter(Boolean);
+  return (
+    <>
+      {remarks.length > 0 && <Notice tone="info">{remarks.join(" ")}</Notice>}
+      <Characteristics
+        {...props}
+        cohorts={cohorts}
+        entries={entries.map((each) => (each.table === entry.table ? entry : each))}
+      />
+    </>
+  );
+}
+
 function Workspace({ entries, tables, saved }: { entries: Entry[]; tables: Table[]; saved: SavedCohort[] }) {
   const { params } = route.value;
   const unsaved = cohortInURL();
   const named = (name?: string) =>
     saved.filter((each) => each.name === name).map((each) => ({ ...each, title: each.title || each.name }));
-  const chosen: (Cohort & { title: string })[] = [
-    ...(unsaved && !params.name ? [{ ...unsaved, title: text.unsaved }] : named(params.name)),
-    ...named(params.beside),
-  ];
+  const study = studyOf(tables.map(({ name }) => name));
+  const everybody = study ? [{ criteria: [], title: cohortText.allPatientsOf(studyTitle(study)) }] : [];
+  const own = unsaved ? [{ ...unsaved, title: text.unsaved }] : everybody;
+  const chosen: (Cohort & { title: string })[] = [...(params.name ? named(params.name) : own), ...named(params.beside)];
   const criteria = chosen.flatMap((cohort) => cohort.criteria);
 
   const measured = tables.filter(({ measure }) => measure);
   const wanted = [params.table, ...criteria.map(({ table }) => table)];
   const table = wanted.flatMap((name) => measured.filter((each) => each.name === name))[0] ?? measured[0] ?? tables[0];
-  const entry = entries.find((each) => each.table === table.name)!;
+  const listed = entries.find((each) => each.table === table.name)!;
+
+  // A cohort that is about the delivered codes and units is described in those.
+  const ofTests = criteria.filter((each) => each.table === table.name && each.tests?.length);
+  const asDelivered = !!listed.standard && ofTests.length > 0 && !ofTests.some(({ standard }) => standard);
+  const delivered = useLoad(
+    async () => (asDelivered ? readDeliveredTests(listed, table) : null),
+    [asDelivered, table.name],
+  );
+  const entry = delivered.data ? { ...listed, standard: undefined, tests: delivered.data } : listed;
   const ownFirst = unique([table, ...tables]);
   const age = chooseSource(
     ownFirst,
@@ -104,24 +158,35 @@ function Workspace({ entries, tables, saved }: { entries: Entry[]; tables: Table
   const further = resolveFurther(parseJSON<FurtherChoice[]>(params.further, []), candidates);
 
   const unitsOf = (code: string) => entry.tests.find(({ test }) => test === code)?.units ?? [];
-  const withUnit = (test: string) => ({ test, unit: unitsOf(test)[0] ?? "" });
-  const usual = unique(criteria.flatMap(({ tests = [] }) => tests)).filter((test) => unitsOf(test).length);
+  const alike = ofTests.filter(({ standard }) => !standard === !entry.standard);
+  const withUnit = (test: string) => ({
+    test,
+    unit: alike.find(({ tests, unit }) => unit !== undefined && tests!.includes(test))?.unit ?? unitsOf(test)[0] ?? "",
+  });
+  const usual = unique(criteria.flatMap(({ tests = [] }) => tests)).filter(
+    (test) => unitsOf(test).length || (study && alike.some(({ tests }) => tests!.includes(test))),
+  );
   const tests = table.measure ? parseJSON(params.tests, usual.map(withUnit)) : [];
   const setTests = (next: Description["tests"]) => setParams({ tests: JSON.stringify(next) });
 
   // The server checks for each table that the reader finds the cohort's patients in it under the same key.
   const used = unique([{ table }, age.source, sex.source, ...further].flatMap((each) => each?.table.name ?? []));
-  const allHaveIndex = chosen.every(({ index }) => index);
-  const cohorts = useLoad(
-    () =>
-      Promise.all(
-        chosen.map(async (cohort) => {
-          const [queries] = await Promise.all(used.map((name) => queriesOf(cohort, name)));
-          return { ...cohort, ...(allHaveIndex ? queries : { sql: queries.sql }) };
-        }),
-      ),
-    [chosen, used],
-  );
+  async function readCohorts() {
+    const all = await Promise.all(
+      chosen.map(async (cohort) => {
+        const ofStudy = tables.filter(({ name }) => studyOf([name]) === study);
+        if (!cohort.criteria.length) return { ...cohort, ...everybodyIn(ofStudy), lacking: [] };
+        const [queries] = await Promise.all(used.map((name) => queriesOf(cohort, name)));
+        return { ...cohort, ...queries, lacking: await untestable({ ...cohort, ...queries }, tables) };
+      }),
+    );
+    const haveIndex = all.every(({ index_sql }) => index_sql);
+    return all.map((cohort) => (haveIndex ? cohort : { ...cohort, index_sql: undefined, index_type: undefined }));
+  }
+  const cohorts = useLoad(readCohorts, [chosen, used]);
+  const allHaveIndex = cohorts.data?.every(({ index_sql }) => index_sql) ?? chosen.every(({ index }) => index);
+  const codes = tests.map(({ test }) => test);
+  const absent = useLoad(() => absentTests(table, entry.standard, codes), [table.name, entry.standard, codes]);
   const scope: Scope = { table, others: [], names: [], cohort: cohorts.data?.[0] };
   const each = chooseResult(scope, parseJSON(params.each, {}));
   const description = { table, standard: entry.standard, tests, each, age: age.source, sex: sex.source, further };
@@ -129,22 +194,26 @@ function Workspace({ entries, tables, saved }: { entries: Entry[]; tables: Table
   return (
     <div class="split asking">
       <div class="stack">
-        {!allHaveIndex && chosen.some(({ index }) => index) && <Notice tone="info">{text.noCommonIndex}</Notice>}
-        <Await value={cohorts}>
-          {(all) =>
-            all.length ? (
-              <Characteristics description={description} cohorts={all} entries={entries} />
-            ) : (
-              <p>{text.chooseCohort}</p>
-            )
-          }
+        {!chosen.every(({ index }) => index) && chosen.some(({ index }) => index) && (
+          <Notice tone="info">{text.noCommonIndex}</Notice>
+        )}
+        <Await value={delivered}>
+          {() => (
+            <Await value={cohorts}>
+              {(all) => (
+                <Await value={absent}>
+                  {(lacking) => <Described {...{ description, entry, entries }} cohorts={all} absent={lacking} />}
+                </Await>
+              )}
+            </Await>
+          )}
         </Await>
       </div>
       <div class="card stack no-print">
         <Select
           label={cohortText.cohort}
           value={params.name ?? ""}
-          choices={[...(unsaved ? [["", text.unsaved] as Choice] : []), ...saved.map(cohortChoice)]}
+          choices={[...own.map(({ title }): Choice => ["", title]), ...saved.map(cohortChoice)]}
           onChange={(name) => setParams({ name })}
         />
         <Select

@@ -328,3 +328,11 @@ export function readFigures({ columns, rows }: { columns: { name: string }[]; ro
   }
   return { patients: Number(cell("_patients")), spreadOf, countsOf };
 }
+
+/** Returns the query for those of some tests of which the reader has any row. */
+export function presentTestsSQL(table: Relation, standard: boolean | undefined, values: string[]): string {
+  const scope = scopeOf(table, undefined, standard);
+  const column = table.measure!.test;
+  const condition = conditionSQL(scope, { column, op: "oneOf", values });
+  return `SELECT DISTINCT CAST(${columnSQL(scope, column)} AS CHAR) FROM ${relationSQL(scope)} WHERE ${condition}`;
+}

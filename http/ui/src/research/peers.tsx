@@ -8,6 +8,7 @@ import { signAt } from "../lib/signs";
 import { constantSQL, DownloadQuery } from "../results/download";
 import { useLoad, useTables } from "../state/load";
 import { route, setParams } from "../state/route";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { cohortText, dictionaryText, peersText as text, studyText } from "../text/research";
 import { Action, Confirm, Select } from "../widgets/form";
@@ -36,7 +37,7 @@ export function PeersScreen() {
     <Page title={t.shell.peers} about={text.intro}>
       {compared.length > 1 && (
         <Select
-          label={t.deliveries.table}
+          label={deliveryText.table}
           value={table?.name}
           choices={compared.map(({ name }) => name)}
           onChange={(table) => setParams({ table, period: "" })}

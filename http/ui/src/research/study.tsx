@@ -1,8 +1,9 @@
 import { useEffect } from "preact/hooks";
-import { hospitalLabel } from "../api/hospitals";
+import { hospitalLabel, readAllHospitalNames } from "../api/hospitals";
 import { call, read, v1, working } from "../api/http";
-import { type Identity, me } from "../api/me";
+import { me } from "../api/me";
 import { formatDay, formatPeriod, formatTime } from "../lib/format";
+import { refreshIdentity } from "../state/identity";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { t } from "../text/en";
@@ -12,6 +13,7 @@ import { Card, Facts, InPageHead, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Badge, Notice } from "../widgets/notice";
 import { type Spec, type Study, testLabel, usePatientTables } from "./api";
+import { cohortParams } from "./draft";
 import { Extracts } from "./extracts";
 import { Review } from "./review";
 import { cohortInWords } from "./words";
@@ -25,19 +27,13 @@ export function StudyScreen() {
   const { name = "" } = route.value.params;
   const study = useLoad(() => read<Study>(v1`/studies/${name}`), [name]);
   // An approval or an end changes what a member's menu offers.
-  useEffect(
-    () =>
-      void read<Identity>(v1`/me`).then(
-        (now) => (me.value = now),
-        () => {},
-      ),
-    [study.data?.state],
-  );
+  useEffect(() => void refreshIdentity().catch(() => {}), [study.data?.state]);
+  const worksInIt = !!me.value.studies?.includes(name) && working.study === name;
   return (
     <Page
       title={study.data?.title ?? (study.data || study.error ? name : t.shell.studies)}
       about={study.data?.purpose}
-      actions={study.data && working.study === name && <AskLink {...study.data} />}
+      actions={study.data && worksInIt && <AskLink {...study.data} {...study.data.in_force} />}
       menu={study.data && <Steps study={study.data} changed={study.reload} />}
     >
       <Await value={study}>{(data) => <Details study={data} changed={study.reload} />}</Await>
@@ -45,10 +41,15 @@ export function StudyScreen() {
   );
 }
 
-const AskLink = ({ tables }: Study) => (
-  <a class="button primary" href={linkTo("ask", { table: tables[0]?.table })}>
-    {text.askAboutIt}
-  </a>
+const AskLink = ({ tables, cohort }: Study) => (
+  <>
+    <a class="button" href={linkTo("describe", cohort && cohortParams(cohort))}>
+      {text.describeIt}
+    </a>
+    <a class="button primary" href={linkTo("ask", { table: tables[0]?.table })}>
+      {text.askAboutIt}
+    </a>
+  </>
 );
 
 function Steps({ study: { name, may = [], applicant, members, in_force }, changed }: Props) {
@@ -111,6 +112,7 @@ function Details(props: Props) {
 function Definition({ title, spec, ownPurpose }: { title: string; spec: Spec; ownPurpose?: boolean }) {
   const { purpose, cohort, hospitals, from, to, tables, members, end } = spec;
   const entries = usePatientTables().data;
+  useLoad(async () => hospitals?.length && readAllHospitalNames(), []); // an applicant may know them by no other right
   const month = (period?: string) => (period ? formatPeriod(period) : "…");
   const criteria = cohort && cohortInWords(cohort, entries).map((line) => <div>{line}</div>);
   const named = (table: string, tests: string[]) =>

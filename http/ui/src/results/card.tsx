@@ -19,7 +19,8 @@ import { Action, Form, Input, Select, type Values } from "../widgets/form";
 import { Await } from "../widgets/notice";
 import { viewFor } from "./asked";
 import { type CardTarget, changing, goBack, setTarget } from "./changing";
-import { CardNotices, FilterTicks, QUERY_KINDS, unticked } from "./dashboard";
+import { FilterTicks, QUERY_KINDS, unticked } from "./dashboard";
+import { PatientNotice } from "./identifiers";
 
 export function SaveToCard({ card }: { card: DashboardCard }) {
   const target = changing.value;
@@ -78,7 +79,7 @@ function Fields({ card, target }: { card: DashboardCard; target: CardTarget }) {
             />
             <Select name="kind" label={words.showAs} value={card.kind} choices={QUERY_KINDS} />
             <FilterTicks filters={filters} ignored={ignored} />
-            <CardNotices />
+            <PatientNotice />
           </Form>
         );
       }}

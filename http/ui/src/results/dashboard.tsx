@@ -3,8 +3,10 @@ import {
   changeCards,
   createDashboard,
   type Dashboard,
+  type DashboardBody,
   type DashboardCard,
   type DashboardFilter,
+  draftKey,
   exemptions,
   usualFilters,
 } from "../api/dashboard";
@@ -12,13 +14,13 @@ import { readAll, v1 } from "../api/http";
 import type { Table } from "../api/types";
 import { sentence } from "../lib/format";
 import { useLoad } from "../state/load";
-import { linkTo, route } from "../state/route";
+import { linkTo } from "../state/route";
 import { recall, remember } from "../state/storage";
 import { words } from "../text/dashboards";
 import { answerText } from "../text/results";
 import { openDialog } from "../widgets/dialog";
 import { Action, Checkbox, type Choice, Form, Input, Select, type Values } from "../widgets/form";
-import { Await, Notice } from "../widgets/notice";
+import { Await } from "../widgets/notice";
 import { viewFor } from "./asked";
 import { PatientNotice } from "./identifiers";
 
@@ -32,6 +34,17 @@ interface Props {
 }
 
 const NEW = "+"; // no dashboard can have this name
+
+/** If this tab is editing the dashboard, its draft gets the cards too, and can still be saved. */
+async function addCards(name: string, cards: DashboardCard[]): Promise<Dashboard> {
+  const draft = recall<(DashboardBody & { etag: string }) | null>(draftKey(name), null);
+  const { dashboard, before, after } = await changeCards(name, (old) => [...old, ...cards]);
+  if (draft) {
+    const etag = draft.etag === before ? after : draft.etag;
+    remember(draftKey(name), { ...draft, cards: [...draft.cards, ...cards], etag }, sessionStorage);
+  }
+  return dashboard;
+}
 
 export function AddToDashboard(props: Props) {
   const open = () => openDialog(words.addToDashboard, <Choices {...props} />);
@@ -70,9 +83,7 @@ function Fields({
     const chosen = single ? [{ ...single, title, ...shape, ignores: unticked(filters, ticks) }] : exempt;
     const added = chosen.map((card) => ({ ...card, view: viewFor(card) }));
     const dashboard =
-      target === NEW
-        ? await createDashboard({ title: heading, filters, cards: added })
-        : await changeCards(target, (old) => [...old, ...added]);
+      target === NEW ? await createDashboard({ title: heading, filters, cards: added }) : await addCards(target, added);
     remember("dashboard", dashboard.name);
     openDialog(
       words.added,
@@ -97,19 +108,11 @@ function Fields({
       />
       {target === NEW && <Input name="heading" label={words.dashboardTitle} required />}
       {single && <FilterTicks key={target} filters={filters} ignored={exempt[0].ignores} />}
-      <CardNotices />
+      <PatientNotice />
       {withSession && <p>{answerText.withoutSession}</p>}
     </Form>
   );
 }
-
-/** What to know before a question becomes a card. */
-export const CardNotices = () => (
-  <>
-    <PatientNotice />
-    {route.value.params.complete_only && <Notice tone="warn">{words.countsAll}</Notice>}
-  </>
-);
 
 export const QUERY_KINDS = (["chart", "figure", "table"] as const).map((kind): Choice => [kind, words.kinds[kind]]);
 

@@ -7,7 +7,7 @@ import { attended } from "../api/attended";
 import { follow, type Params, problemOf, readAll, v1 } from "../api/http";
 import { can } from "../api/me";
 import { readRows, runQuery, stopIfRunning } from "../api/sql";
-import { accepting, beyondScreen, namesHospitals, reachesLimit } from "../api/statement";
+import { forScreen, isCompleteOnly, isCutOff, namesHospitals, reachesLimit, withChoices } from "../api/statement";
 import type { Query, Statement, Table, Warning } from "../api/types";
 import { tablesOf } from "../charts/attendance";
 import { Chart, type ChartOptions, type Exporter } from "../charts/chart";
@@ -33,6 +33,7 @@ import { List, type ListColumn } from "../widgets/list";
 import { Failure, Verbatim } from "../widgets/notice";
 import { Popover } from "../widgets/popover";
 import { Acceptable } from "../widgets/refusal";
+import { type Origins, reviewed } from "./asked";
 import { Download, nameOf } from "./download";
 import { headingIn, PAGE_ROWS, SortedGrid } from "./grid";
 import { PlanTree } from "./plan";
@@ -51,10 +52,12 @@ interface Props extends ChartOptions {
   figures?: string[];
   /** Stands in the quiet line. It may arrive after the result. */
   remark?: string;
-  /** Runs the statement without its LIMIT. */
+  /** Lifts the screen's limit. */
   onUnlimit?(): void;
-  /** The statement without that LIMIT. */
-  unlimited?: string;
+  /** The button that makes an alert of the statement. */
+  alert?(query: Query): ComponentChildren;
+  /** It is a report of the console's own, which nobody saves, shares or draws. */
+  plain?: boolean;
   remedies?: Remedies;
   /** What the statement asks of. A refused one does not say which tables it has read. */
   table?: Parameters<typeof mapRemedy>[0];
@@ -63,9 +66,8 @@ interface Props extends ChartOptions {
   onKeep?(hospitals: string[]): void;
   /** Finds warnings that the server cannot know of. The result waits for them, so that every export has them. */
   check?(query: Query, statement: Statement, abort: AbortSignal): Promise<Warning[]>;
-  /** The columns of tables behind some of the result's, by name. The server does not trace them through a subquery. */
-  origins?: Map<string, { table: string; column: string }>;
-  /** Is stored with the question, beside the parameters of the screen. */
+  origins?: Origins;
+  /** The question as it is stored, in place of the same parameters of the screen. */
   kept?: Params;
   belowTable?(query: Query, statement: Statement): ComponentChildren;
 }
@@ -73,16 +75,12 @@ interface Props extends ChartOptions {
 /** Runs a statement and shows its result. Leaving stops it. */
 export function LiveResult(props: Props) {
   const [attempt, setAttempt] = useState(0);
-  const { complete_only, accept } = route.value.params;
-  const statement = { ...props.statement, sql: accepting(props.statement.sql, accept), completeOnly: !!complete_only };
   return (
     <Pending
       {...props}
-      statement={statement}
-      unlimited={props.unlimited && accepting(props.unlimited, accept)}
-      key={`${attempt} ${statement.completeOnly} ${accept}`}
+      key={JSON.stringify([attempt, props.statement])}
       retry={() => setAttempt(attempt + 1)}
-      wait={(abort, report) => runQuery(statement, abort, report)}
+      wait={(abort, report) => runQuery(forScreen(props.statement), abort, report)}
     />
   );
 }
@@ -94,7 +92,10 @@ export function LiveResult(props: Props) {
 export function StoredResult({ id, ...props }: Props & { id: string; background?: boolean; onBackground(): void }) {
   const [background, setBackground] = useState(props.background);
   const goesOn = useRef(background);
-  if (route.value.params.complete_only || route.value.params.accept) return <LiveResult {...props} />;
+  const { params } = route.value;
+  if (params.complete_only || params.accept) {
+    return <LiveResult {...props} statement={withChoices(props.statement, params)} />;
+  }
 
   function detach() {
     goesOn.current = true;
@@ -145,8 +146,7 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
       readAll<Table>(v1`/tables`),
       props.check?.(ran, props.statement, abort),
     ]);
-    const origins = head.columns.map(({ name }, i) => props.origins?.get(name) ?? ran.origins?.[i] ?? {});
-    const query = { ...ran, origins, warnings: [...found, ...(ran.warnings ?? [])] };
+    const query = reviewed(ran, head, props.origins, found);
     return { query, tables, found, head: await withNames(head, query, tables) };
   }, []);
 
@@ -197,8 +197,9 @@ function Caveats({
   onKeep,
   remark,
 }: Props & { query: Query; head: Rows; tables: Table[]; warnings: Warning[] }) {
-  const limited = reachesLimit(statement, query.rows);
-  const limit = (beyondScreen(statement, query.rows) ? answerText.screenOnly : answerText.limited)(query.rows);
+  const isCut = isCutOff(statement, query.rows);
+  const limited = isCut || reachesLimit(statement, query.rows);
+  const limit = (isCut ? answerText.screenOnly : answerText.limited)(query.rows);
   const size = answerText.size(query.rows, head.columns.filter((_, i) => !isSign(head.columns, i)).length);
   return (
     <>
@@ -213,7 +214,7 @@ function Caveats({
         {limited && (
           <span>
             {limit}
-            {onUnlimit && (
+            {isCut && onUnlimit && (
               <button class="quiet no-print" onClick={onUnlimit}>
                 {answerText.allRows}
               </button>
@@ -221,7 +222,7 @@ function Caveats({
           </span>
         )}
       </Warnings>
-      {statement.completeOnly && (
+      {isCompleteOnly(route.value.params) && (
         <Checkbox label={completeText.only} on onChange={() => setParams({ complete_only: "" })} />
       )}
     </>
@@ -266,7 +267,7 @@ function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; fo
           <ChartControls head={head} spec={spec} labels={labels} summarized={!!props.keys} onChange={setParams} />
         </Popover>
       )}
-      {can("select") && <Sharing {...props} spec={spec} />}
+      {can("select") && !props.plain && <Sharing {...props} spec={spec} />}
       <Download
         head={head}
         query={query}
@@ -285,6 +286,19 @@ function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; fo
     </>
   );
 
+  const caveats = <Caveats {...props} warnings={withDerived(query.warnings, derived)} />;
+  if (props.plain) {
+    return (
+      <section class="card stack result" aria-label={answerText.result}>
+        <div class="row spread">
+          <div class="stack">{caveats}</div>
+          {tools}
+        </div>
+        {rows}
+      </section>
+    );
+  }
+
   return (
     <section class="card stack result" aria-label={answerText.result}>
       <Tabs
@@ -301,7 +315,7 @@ function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; fo
           ],
         ]}
       >
-        <Caveats {...props} warnings={withDerived(query.warnings, derived)} />
+        {caveats}
       </Tabs>
       {effort(query) && <small class="muted no-print">{effort(query)}</small>}
     </section>

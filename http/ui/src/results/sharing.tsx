@@ -1,8 +1,10 @@
 import { Bookmark } from "lucide";
+import type { ComponentChildren } from "preact";
 import type { Rows } from "../api/arrow";
 import { createEndpoint } from "../api/endpoint";
 import { call, type Params, readAll, v1 } from "../api/http";
 import { me } from "../api/me";
+import { storedSQL } from "../api/statement";
 import type { Query, SavedQuery, Statement } from "../api/types";
 import { type ChartSpec, hasNumbers } from "../charts/spec";
 import { platformZone } from "../lib/zone";
@@ -18,10 +20,11 @@ import { SaveToCard } from "./card";
 import { changing } from "./changing";
 import { AddToDashboard } from "./dashboard";
 import { PatientNotice } from "./identifiers";
-import { ScheduleButton } from "./schedule";
 
 /** Sharing the same thing again must not push an older link out. */
 const links = new Map<string, string>();
+
+const ONLY_ON_SCREEN = { all_rows: "", own_rights: "" };
 
 interface Props {
   statement: Statement;
@@ -32,17 +35,18 @@ interface Props {
   labels?: Record<string, string>;
   /** The tab that shows unless the URL names another. */
   initial?: string;
-  unlimited?: string;
+  alert?(query: Query): ComponentChildren;
   kept?: Params;
 }
 
 export function Sharing(props: Props) {
   const { statement, query, head, spec, title, labels, initial } = props;
-  const { sql, params, session, zone } = statement;
+  const { params, session, zone } = statement;
+  const sql = storedSQL(statement);
   // The editor may have moved on since the statement ran, and a result belongs to the user who ran it.
   const editor = route.value.screen === "sql" && { q: "", params: "", run: "", tz: zone || platformZone.value };
-  const viewOf = (tab?: string) =>
-    stateOf(route.value.screen, { ...route.value.params, ...props.kept, ...editor, ...spec, ...(tab && { tab }) });
+  const state = { ...route.value.params, ...props.kept, ...editor, ...spec, ...ONLY_ON_SCREEN, study: query.study };
+  const viewOf = (tab?: string) => stateOf(route.value.screen, { ...state, ...(tab && { tab }) });
   const save = (title?: string) =>
     call<SavedQuery>("POST", v1`/saved`, { body: { title, sql, params, view: viewOf(title && "chart") } });
 
@@ -68,15 +72,13 @@ export function Sharing(props: Props) {
   }
 
   async function publish({ name }: Values) {
-    await createEndpoint(name, { sql, params, zone });
+    await createEndpoint(name, statement);
     me.value = { ...me.value, endpoints: true };
     navigate(linkTo("endpoints", { name }));
   }
 
   const card = { kind, title, sql, params, labels, chart: spec, view: viewOf() } as const;
-  const schedule = route.value.screen === "ask" && (
-    <ScheduleButton {...props} statement={{ ...statement, sql: props.unlimited ?? sql }} />
-  );
+  const schedule = props.alert?.(query);
   const changesAlert = !!changing.value && "schedule" in changing.value;
   // The main action of the SQL page is to run, and that of a changed card is to save it there.
   const isMain = route.value.screen === "ask" && !changing.value;

@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { momentOf } from "../api/derived";
 import { readRows, runQuery } from "../api/sql";
-import { asSubquery, beyondScreen, isSelect } from "../api/statement";
+import { ALL_DOUBTS, asSubquery, forScreen, isCutOff, isSelect } from "../api/statement";
 import type { Query, Statement } from "../api/types";
 import { compareCells } from "../lib/values";
 import { useLoad } from "../state/load";
@@ -30,24 +30,23 @@ function sortedHere(head: Rows, { column, descending }: Order): Rows {
   return { ...head, rows };
 }
 
-function sortOnServer(query: Query, statement: Statement, { column, descending }: Order, abort: AbortSignal) {
+function ordered(statement: Statement, { column, descending }: Order): Statement {
   const order = `${column + 1} ${descending ? "DESC" : "ASC"} NULLS LAST`;
-  const sql = `SELECT * FROM ${asSubquery(statement.sql)} AS result ORDER BY ${order}`;
-  return runQuery({ ...statement, sql }, abort, undefined, { at: momentOf(query) });
+  return { ...statement, sql: `SELECT * FROM ${asSubquery(statement.sql)} AS result ORDER BY ${order}` };
 }
 
 /** Returns a stored result with all rows, also those beyond the screen's limit, in an order or as they come. */
 export async function wholeResult(query: Query, statement: Statement, order?: Order): Promise<Query> {
-  const whole = beyondScreen(statement, query.rows);
+  if (!order && !isCutOff(statement, query.rows)) return query;
   const { signal } = new AbortController(); // the result expires by itself, after the browser has fetched it
-  if (order) return sortOnServer(query, whole ?? statement, order, signal);
-  return whole ? runQuery(whole, signal, undefined, { at: momentOf(query) }) : query;
+  return runQuery(order ? ordered(statement, order) : statement, signal, undefined, { at: momentOf(query) });
 }
 
 /** Sorts a whole result by a column, with NULL last: in the browser if all rows are there, or else on the server. */
 export function useSorting({ query, head, statement }: Sortable) {
   const [order, setOrder] = useState<Order>();
-  const complete = head.rows.length >= query.rows;
+  const isCut = !!statement && isCutOff(statement, query.rows);
+  const complete = head.rows.length >= query.rows && !isCut;
   const source = statement && isSelect(statement.sql) ? statement : undefined;
 
   const here = useMemo(() => (order && complete ? sortedHere(head, order) : head), [head, order]);
@@ -55,7 +54,9 @@ export function useSorting({ query, head, statement }: Sortable) {
   const { data, error, reload } = useLoad(
     async (abort) => {
       if (!remote) return null;
-      const sorted = await sortOnServer(query, remote, order!, abort);
+      // The server doubts the first rows of an order by values in several units. The reader sees them with their units.
+      const first = { ...forScreen(ordered(remote, order!)), accept: remote.screenLimit ? ALL_DOUBTS : remote.accept };
+      const sorted = await runQuery(first, abort, undefined, { at: momentOf(query) });
       return { query: sorted, head: { ...head, rows: (await readRows(sorted.id, 0, head.rows.length)).rows } };
     },
     [query.id, remote && order],
@@ -83,7 +84,10 @@ export function useSorting({ query, head, statement }: Sortable) {
             )
         : undefined,
     /** Returns a stored result with all rows in the order shown. */
-    stored: async () => data?.query ?? (source ? wholeResult(query, source, complete ? order : undefined) : query),
+    stored: async () => {
+      if (data && !isCut) return data.query;
+      return source ? wholeResult(query, source, complete || data ? order : undefined) : query;
+    },
   };
 }
 

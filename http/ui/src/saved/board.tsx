@@ -120,7 +120,7 @@ function Cards({ dashboard, filters, cards, tables, onEdit, moreActions }: Props
   function askAgain(card: DashboardCard, index: number, name: string) {
     const question = questionOf(card);
     if (!question || !dashboard?.editable) return undefined;
-    const shown = { ...question, ...card.chart, complete_only: "", tab: card.kind === "table" ? "table" : "chart" };
+    const shown = { ...question, ...card.chart, tab: card.kind === "table" ? "table" : "chart" };
     return () => changeInAsk(shown, name, { dashboard: dashboard.name, index, card, inDraft: !!onEdit });
   }
 

@@ -3,9 +3,8 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type DashboardCard, fixes } from "../api/dashboard";
 import { can } from "../api/me";
-import { accepting, beyondScreen, isSelect, reachesLimit } from "../api/statement";
+import { isCutOff, isSelect, reachesLimit, readStored } from "../api/statement";
 import type { Column, QueryFilter, SavedQuery, Table, Warning } from "../api/types";
-import { reviewed } from "../ask/review";
 import { QuestionInWords } from "../ask/stored";
 import { TIED } from "../ask/take";
 import { Chart, type Exporter } from "../charts/chart";
@@ -17,8 +16,9 @@ import { unique } from "../lib/lists";
 import { isSign, signColumn, signAt } from "../lib/signs";
 import { type Cell, isNumeric } from "../lib/values";
 import { localTime } from "../lib/zone";
+import { otherStudy, OtherStudy } from "../names/study";
 import { valueLabel } from "../names/values";
-import { questionOf, zoneOfCard } from "../results/asked";
+import { editorParams, questionOf } from "../results/asked";
 import { Download } from "../results/download";
 import { QueryProgress } from "../results/progress";
 import { type Order, useSorting, wholeResult } from "../results/sorting";
@@ -32,9 +32,9 @@ import { Failure } from "../widgets/notice";
 import { Menu } from "../widgets/popover";
 import { Acceptable } from "../widgets/refusal";
 import { openMark, openRows } from "./drill";
-import { isCompleteOnly } from "./filters";
+import { OUTDATED, requestOfCard, storedStatement } from "./request";
 import { type Outcome, useOutcome } from "./run";
-import { type Chosen, filtersFor, ignores, labelOf, restricts } from "./selection";
+import { type Chosen, ignores, labelOf, restricts } from "./selection";
 
 export const ROW_PIXELS = 60;
 const MAX_TABLE_ROWS = 200;
@@ -67,7 +67,7 @@ export function linkOf({ view = "", sql, params }: Partial<SavedQuery>): string 
   if (question) return linkTo("ask", question);
   const { screen, params: ofScreen } = parseRoute(view);
   const state = screen === "ask" ? {} : ofScreen;
-  return linkTo("sql", { ...state, q: sql, params: JSON.stringify(params), run: "now" });
+  return linkTo("sql", { ...state, ...editorParams(sql ?? ""), params: JSON.stringify(params), run: "now" });
 }
 
 function Heading({ card, children }: { card: DashboardCard; children: ComponentChildren }) {
@@ -89,24 +89,33 @@ export function TextCard({ card, tools }: CardProps) {
 }
 
 export function QueryCard(props: CardProps) {
-  const { card, name, chosen, tables } = props;
-  const statement = chosen && {
-    sql: accepting(card.sql!, route.value.params.accept),
-    params: card.params,
-    zone: zoneOfCard(card),
-    filters: filtersFor(card, chosen),
-    completeOnly: isCompleteOnly(),
-    signs: true,
-  };
+  const study = otherStudy(parseRoute(props.card.view ?? "").params);
+  if (!study) return <RunningCard {...props} />;
+  return (
+    <>
+      <Heading card={props.card}>
+        {props.tools ?? (props.moreActions && <Menu label={t.widgets.actionsOn(props.name)}>{props.moreActions}</Menu>)}
+      </Heading>
+      <OtherStudy study={study} />
+    </>
+  );
+}
+
+function RunningCard(props: CardProps) {
+  const { name, chosen, tables } = props;
+  const { params } = route.value;
+  const statement = chosen && storedStatement(props.card, chosen, params);
+  const prepare = (abort: AbortSignal) => requestOfCard(props.card, chosen ?? [], params, tables, abort);
+  const { outcome, error, outdated, busy, running, held, retry } = useOutcome(statement, { ...props, prepare });
+  const card = { ...props.card, labels: props.card.labels ?? outcome?.labels }; // a saved chart stores none
   const question = questionOf(card);
-  const review = question && ((outcome: Outcome, abort: AbortSignal) => reviewed(question, tables, outcome, abort));
-  const { outcome, error, outdated, busy, running, held, retry } = useOutcome(statement, { ...props, review });
   useEffect(() => props.onOutcome(outcome), [outcome]);
 
   const [flipped, setFlipped] = useState(false);
   const drawable = !!outcome && (card.kind === "figure" || hasNumbers(outcome.head) || !!card.chart?.combine);
   const asTable = !drawable || (card.kind === "table") !== flipped;
-  const settings = withChoices(card.chart, outcome?.statement.filters);
+  const settings = filledIn(card.chart, outcome?.statement.filters);
+  if (outcome?.window) settings.window = `${settings.window ?? ""};${outcome.window}`;
   const spec: ChartSpec = card.kind === "figure" ? { ...settings, chart: "number" } : settings;
   const height = (card.height ?? 5) * ROW_PIXELS;
   const onPick = (picked: Picked[]) => openMark(name, picked, outcome!, { chosen: chosen ?? [], tables });
@@ -128,7 +137,7 @@ export function QueryCard(props: CardProps) {
           exporter={exporter}
           {...outcome}
           stored={() => wholeResult(outcome.query, outcome.statement, asTable ? shownOrder.current : undefined)}
-          notes={outcome.query.warnings?.filter(({ code }) => code === TIED)}
+          notes={outcome.query.warnings?.filter(({ code }) => code === TIED || code === OUTDATED)}
           name={unlessOfPatient(name, question ?? { q: card.sql })}
           headingOf={(column) => headingOf(card, column)}
         />
@@ -190,7 +199,7 @@ export function QueryCard(props: CardProps) {
 }
 
 /** Fills in settings such as "{unit}" with what was chosen when the query ran. */
-function withChoices(spec: ChartSpec = {}, filters: QueryFilter[] = []): ChartSpec {
+function filledIn(spec: ChartSpec = {}, filters: QueryFilter[] = []): ChartSpec {
   const fill = (text = "") =>
     text.replace(/\{(\w+)\}/g, (_, name) => filters.find((filter) => filter.name === name)?.values?.join(" / ") ?? "");
   return Object.fromEntries(Object.entries(spec).map(([key, text]) => [key, fill(text)]));
@@ -236,18 +245,22 @@ function Remarks({
   );
   const doubled = active.filter((f) => !ignores(card, f) && !ignored.includes(f) && fixes(card, f, tables));
   const missed = having("filter-missed-table").map(missedTable);
-  const limited = beyondScreen(statement, query.rows) ? answerText.screenOnly : words.limited;
+  const isCut = isCutOff(statement, query.rows);
   const texts = [
     ignored.length > 0 && words.notFiltered(ignored.map(labelOf)),
     doubled.length > 0 && words.alsoFiltered(doubled.map(labelOf)),
     missed.length > 0 && words.partlyFiltered(unique(missed)),
-    query.rows > 1 && reachesLimit(statement, query.rows) && limited(query.rows),
+    readStored(card.sql!).completeOnly && words.onlyComplete,
+    isCut && answerText.screenOnly(query.rows),
+    query.rows > 1 && reachesLimit(statement, query.rows) && words.limited(query.rows),
   ].filter(Boolean);
   return texts.length ? <small class="muted">{texts.join(" ")}</small> : null;
 }
 
-const headingOf = ({ labels = {} }: DashboardCard, name: string) =>
-  Object.hasOwn(labels, name) ? labels[name] : columnLabel(name);
+/** A question has the headings that it has in Ask. */
+function headingOf({ labels = {}, ...card }: DashboardCard, name: string) {
+  return Object.hasOwn(labels, name) ? labels[name] : questionOf(card) ? name : columnLabel(name);
+}
 
 const keyLabel = (cell: Cell, { zone, names, hidesCodes }: Column) =>
   (hidesCodes && names?.get(cell)) || valueLabel(localTime(cell, zone), names?.get(cell));
@@ -263,7 +276,7 @@ interface CellsProps {
 /** Unlike Grid, this has all its rows on the page, so that they are printed. */
 function Cells({ outcome: { query, head, statement }, card, name, onPick, onOrder }: CellsProps) {
   const { columns } = head;
-  const { order, toggle, head: sorted } = useSorting({ query, head });
+  const { order, toggle, head: sorted, error, reload } = useSorting({ query, head, statement });
   useLayoutEffect(() => onOrder(isSelect(statement.sql) ? order : undefined), [order]);
   const layout = useMemo(() => layoutOf(head, card.chart ?? {}), [head, card.chart]);
   const keys = columns.flatMap((column, i) =>
@@ -276,6 +289,7 @@ function Cells({ outcome: { query, head, statement }, card, name, onPick, onOrde
   const titleOf = (name: string) => headingOf(card, name);
   return (
     <>
+      <Failure error={error} retry={reload} />
       <div class="scroll tile-table" tabIndex={0} role="group" aria-label={name}>
         <table class="cells">
           <thead>

@@ -6,6 +6,7 @@ import { momentOf } from "../api/derived";
 import { readAll, v1 } from "../api/http";
 import { same } from "../api/names";
 import { readRows, runQuery } from "../api/sql";
+import { groupedPart } from "../api/statement";
 import type { Query, Statement, Table } from "../api/types";
 import type { Picked } from "../charts/spec";
 import { Warnings } from "../charts/warnings";
@@ -82,7 +83,10 @@ export function openRows(title: string, picked: Picked[], statement: Statement) 
   const rows_behind = Object.fromEntries(picked.map(({ name, value }) => [name, value]));
   openDialog(
     words.rowsOf(title),
-    <RowsBehind title={title} statement={{ ...statement, rows_behind, slot_behind: true }} />,
+    <RowsBehind
+      title={title}
+      statement={{ ...statement, sql: groupedPart(statement.sql), rows_behind, slot_behind: true }}
+    />,
   );
 }
 

@@ -1,9 +1,11 @@
 import { Plus } from "lucide";
 import { useContext, useState } from "preact/hooks";
 import { COHORT_COLUMN } from "../api/cohorts";
-import { type DashboardFilter, slugOf } from "../api/dashboard";
+import { type DashboardFilter } from "../api/dashboard";
 import { same } from "../api/names";
+import { isCompleteOnly } from "../api/statement";
 import type { Table } from "../api/types";
+import { slugOf } from "../api/version";
 import { formatPeriod } from "../lib/format";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
 import { CohortSelect } from "../names/cohort";
@@ -40,8 +42,6 @@ interface BarProps {
   /** Given while the dashboard is being edited. */
   onEdit?(filters: DashboardFilter[]): void;
 }
-
-export const isCompleteOnly = () => ["1", "true"].includes(route.value.params.complete_only ?? "");
 
 const storedFilters = (chosen: Chosen[]) =>
   chosen.filter((f) => !isExtra(f)).map(({ choice, zone, narrows, ...filter }) => filter);
@@ -111,7 +111,9 @@ export function FilterBar(props: BarProps) {
           {words.addFilter}
         </button>
       )}
-      {isCompleteOnly() && <Checkbox label={completeText.only} on onChange={() => setParams({ complete_only: "" })} />}
+      {isCompleteOnly(route.value.params) && (
+        <Checkbox label={completeText.only} on onChange={() => setParams({ complete_only: "" })} />
+      )}
       {inURL.length > 0 && (
         <button class="quiet no-print" onClick={() => setParams(Object.fromEntries(inURL.map((name) => [name, ""])))}>
           {words.reset}

@@ -4,11 +4,14 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { problemOf, sleep } from "../api/http";
 import { attend, readRows, releaseQuery, startQuery } from "../api/sql";
+import { forScreen } from "../api/statement";
 import { inTurn, othersDone, outOfTurn } from "../api/turns";
 import type { Query, Statement, Table } from "../api/types";
 import { withNames } from "../names/lookup";
+import { reviewed } from "../results/asked";
 import { PAGE_ROWS } from "../results/grid";
 import { countsPatients, type Held, judgeCount, TRIAL_MS } from "./patients";
+import type { CardRequest } from "./request";
 
 /** Totals do not reveal every change, least of all to a reader who sees part of a table. */
 const RERUN_MS = 120_000;
@@ -16,8 +19,7 @@ const LOOK_MS = 250;
 /** The progress of a quicker query would only flicker. */
 const QUICK_MS = 700;
 
-export interface Outcome {
-  statement: Statement;
+export interface Outcome extends CardRequest {
   query: Query;
   head: Rows;
 }
@@ -25,7 +27,7 @@ export interface Outcome {
 /** Background queries cannot write, whatever a card's author has put into it. */
 async function run(statement: Statement, abort: AbortSignal, report: (query?: Query) => void): Promise<Outcome> {
   const slowFrom = Date.now() + QUICK_MS;
-  const id = await startQuery(statement);
+  const id = await startQuery(forScreen(statement));
   try {
     const query = await attend(id, abort, (query) => Date.now() > slowFrom && report(query));
     const head = await readRows(id, 0, PAGE_ROWS);
@@ -81,8 +83,8 @@ interface Watched {
   used: string[];
   /** Statement.from. A card that moves does not run again. */
   from?: string;
-  /** Adds to the query what the server cannot know. The result waits for that, so that every export has it. */
-  review?(outcome: Outcome, abort: AbortSignal): Promise<Query>;
+  /** Returns the request that runs for the statement. The result waits for its check, so that every export has it. */
+  prepare(abort: AbortSignal): Promise<CardRequest>;
 }
 
 /**
@@ -110,13 +112,15 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
       return inTurn(abort, () => run(statement, abort, setRunning));
     }
 
-    async function keepCurrent(statement: Statement) {
+    async function keepCurrent() {
       for (let own: string[] = []; !abort.aborted; setState((old) => ({ ...old, refreshing: true }))) {
         const before = latest.current.tables;
         try {
-          const outcome = await start({ ...statement, from: latest.current.from });
-          if (!("query" in outcome)) return abort.aborted || setState({ key, held: outcome });
-          outcome.query = (await latest.current.review?.(outcome, abort)) ?? outcome.query;
+          const request = await latest.current.prepare(abort);
+          const ran = await start({ ...request.statement, from: latest.current.from });
+          if (!("query" in ran)) return abort.aborted || setState({ key, held: ran });
+          const outcome = { ...request, ...ran };
+          outcome.query = reviewed(ran.query, ran.head, request.origins, await request.check?.(ran.query, abort));
           outcome.head = await withNames(outcome.head, outcome.query, before);
           if (abort.aborted) return releaseQuery(outcome.query.id);
           own = outcome.query.tables ?? [];
@@ -139,7 +143,7 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
       }
     }
 
-    if (statement) keepCurrent(statement);
+    if (statement) keepCurrent();
     return () => control.abort();
   }, [key, round]);
 

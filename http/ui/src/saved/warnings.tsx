@@ -16,6 +16,7 @@ import { closeDialog, openDialog } from "../widgets/dialog";
 import { isDeliberate } from "./card";
 import { sourceOf } from "./choices";
 import { openRows } from "./drill";
+import { OUTDATED } from "./request";
 import { choose, type Chosen, EXTRA, ignores, labelOf, restricts } from "./selection";
 
 export interface Reported {
@@ -36,9 +37,9 @@ interface Props {
 
 /** The warnings of all cards, each once. */
 export function BoardWarnings({ cards, chosen, used, children }: Props) {
-  // Each card has its own ties.
+  const isOfOneCard = (code: string) => code === TIED || code === OUTDATED;
   const warnings = cards.flatMap(({ name, warnings }) =>
-    warnings.map((each) => (each.code === TIED ? { ...each, message: words.ofCard(name, each.message) } : each)),
+    warnings.map((each) => (isOfOneCard(each.code) ? { ...each, message: words.ofCard(name, each.message) } : each)),
   );
   const filterOn = (column: string): Chosen =>
     chosen.find((f) => same(f.column, column)) ?? { name: EXTRA + column, column, kind: "values", choice: [] };
@@ -95,7 +96,7 @@ export function BoardWarnings({ cards, chosen, used, children }: Props) {
   function cardsWith(code: string) {
     const names = cards.filter((each) => each.warnings.some((w) => w.code === code)).map(({ name }) => name);
     const general = code === "incomplete" && names.length > MAX_NAMED_CARDS;
-    return general || code === TIED || names.length === cards.length ? [] : names;
+    return general || isOfOneCard(code) || names.length === cards.length ? [] : names;
   }
 
   const notes = chosen

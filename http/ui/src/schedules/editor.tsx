@@ -1,8 +1,9 @@
 import { useState } from "preact/hooks";
 import { v1 } from "../api/http";
-import { createNew, type Version } from "../api/version";
+import { createNew, createTitled, type Version } from "../api/version";
+import { splitAddresses } from "../lib/lists";
 import { platformZone } from "../lib/zone";
-import { convertsTwice } from "../results/alert";
+import { convertsTwice } from "../ask/alert";
 import { questionOf } from "../results/asked";
 import { useTables } from "../state/load";
 import { linkTo, navigate } from "../state/route";
@@ -23,22 +24,26 @@ export function openEditor(saved: () => void, old?: Schedule, draft?: Spec) {
       .map(Number);
     if (remind_days?.some((day) => !Number.isInteger(day))) throw new Error(reminderText.badDays);
     if (convertsTwice(rest.sql, rest.time_zone)) throw new Error(alertText.needsUTC);
+    // The question would be another, and so would the columns.
+    const { view, once_per, skip_existing, layout } = (rest.sql === version?.stored.sql && version?.stored) || {};
     const body = {
+      ...{ view, once_per, skip_existing, layout },
       ...rest,
       remind_days,
-      notify: notify.split(/[\s,]+/).filter(Boolean),
+      notify: splitAddresses(notify),
       retries: retries ? Number(retries) : undefined,
-      view: rest.sql === version?.stored.sql ? version?.stored.view : undefined, // the question would be another
       paused: version?.stored.paused,
     };
-    await (version ? version.write(body) : createNew(v1`/schedules/${name}`, body));
+    if (version) await version.write(body);
+    else if (name) await createNew(v1`/schedules/${name}`, body);
+    else name = await createTitled("schedule", rest.title, body);
     saved();
     navigate(linkTo("schedules", { name }));
   }
 
   const verb = scheduleText.save;
   if (!old) return openForm(scheduleText.add, verb, <Fields draft={draft} />, save);
-  openEditForm<Schedule>(old.name, {
+  openEditForm<Schedule>(old.title ?? old.name, {
     verb,
     path: v1`/schedules/${old.name}`,
     save,
@@ -59,8 +64,8 @@ function Fields({ old, draft }: { old?: Schedule; draft?: Spec }) {
 
   return (
     <>
-      {!old && <Input name="name" label={scheduleText.name} required />}
       <Input name="title" label={alertText.titleField} value={old?.title} />
+      {!old && <Input name="name" label={scheduleText.givenName} />}
       <Input name="description" label={scheduleText.description} value={old?.description} />
       <Select
         label={scheduleText.when}
@@ -108,7 +113,7 @@ function Fields({ old, draft }: { old?: Schedule; draft?: Spec }) {
       />
       <div class="row">
         <Input name="database" label={scheduleText.database} value={old?.database} />
-        <Input name="retries" type="number" label={scheduleText.retries} value={old?.retries?.toString()} />
+        <Input name="retries" type="number" min={0} label={scheduleText.retries} value={old?.retries?.toString()} />
       </div>
     </>
   );

@@ -19,6 +19,9 @@ export interface Spec {
   database?: string;
   file?: string;
   notify?: string[];
+  once_per?: string;
+  skip_existing?: boolean;
+  layout?: object;
   retries?: number;
   paused?: boolean;
 }
@@ -46,6 +49,7 @@ export interface Run {
   retry_at?: string;
   error?: Failure;
   rows: number;
+  new_rows?: number;
   warnings?: string[];
   file?: string;
   notified?: number;

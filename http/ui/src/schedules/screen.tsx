@@ -1,18 +1,13 @@
 import { useEffect } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
-import { keptTies, UNKNOWN_TIES } from "../ask/review";
-import { readQuestion } from "../ask/question";
-import { QuestionInWords } from "../ask/stored";
-import { Warnings } from "../charts/warnings";
 import { cronInWords } from "../lib/cron";
 import { formatTime, sentence } from "../lib/format";
-import { StudyNote, studyOf } from "../names/study";
-import { readThreshold } from "../results/alert";
-import { type AskParams, questionOf } from "../results/asked";
+import { StudyNote } from "../names/study";
+import { editorParams, questionOf } from "../results/asked";
 import { changeInAsk } from "../results/changing";
 import { ShownSQL } from "../results/shown";
-import { readTables, useList, useLoad, useTables } from "../state/load";
+import { useList, useLoad, useTables } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { t } from "../text/en";
 import { tableText } from "../text/tables";
@@ -26,6 +21,8 @@ import { ListCard } from "../widgets/list";
 import { Await, Badge, Notice } from "../widgets/notice";
 import { Menu } from "../widgets/popover";
 import { openEditor } from "./editor";
+import { FindingScreen } from "./finding";
+import { AlertQuestion, AlertWarnings } from "./question";
 import { type Run, type Schedule, triggerOf, valuesOf } from "./schedule";
 
 const REFRESH_MS = 2000;
@@ -39,7 +36,8 @@ function whenText(s: Schedule) {
 }
 
 export function SchedulesScreen() {
-  const { name } = route.value.params;
+  const { name, run } = route.value.params;
+  if (name && run) return <FindingScreen name={name} run={run} />;
   return name ? <OneSchedule key={name} name={name} /> : <AllSchedules />;
 }
 
@@ -113,7 +111,7 @@ function OneSchedule({ name }: { name: string }) {
                 [scheduleText.attempts, (run) => run.attempts],
                 [scheduleText.outcome, (run) => outcomeText(run, s.remind ? reminderText.owing : t.rows)],
               ]}
-              actions={s.sql ? (run) => <a href={editorLink(s, run)}>{scheduleText.openSQL}</a> : undefined}
+              actions={s.sql ? (run) => <RunLink schedule={s} run={run} /> : undefined}
             />
           </>
         )}
@@ -122,62 +120,36 @@ function OneSchedule({ name }: { name: string }) {
   );
 }
 
-/** A notice has no rows. Its reader finds them by running the statement with the run's values. */
-function editorLink({ sql = "" }: Schedule, { id, due_at, source = "", period = "" }: Run) {
-  const used = Object.entries({ run_id: id, due_at, source, period }).filter(([name]) => sql.includes(`:${name}`));
-  return linkTo("sql", { q: sql, params: JSON.stringify(Object.fromEntries(used)) });
+/** A run that found something leads where its notice does. Any other leads to its statement, with the run's values. */
+function RunLink({ schedule: s, run }: { schedule: Schedule; run: Run }) {
+  const { id, due_at, source = "", period = "" } = run;
+  if (s.notify && (s.once_per ? run.new_rows : run.rows)) {
+    return <a href={linkTo("schedules", { name: s.name, run: id })}>{alertText.showFound}</a>;
+  }
+  if (questionOf(s)) return null;
+  const used = Object.entries({ run_id: id, due_at, source, period }).filter(([name]) => s.sql!.includes(`:${name}`));
+  const params = JSON.stringify(Object.fromEntries(used));
+  return <a href={linkTo("sql", { ...editorParams(s.sql!), params })}>{scheduleText.openSQL}</a>;
 }
 
+/** A run can fail for one address after it has reached the others. */
 function outcomeText(run: Run, rows: (n: number) => string) {
-  const parts = run.error
-    ? [sentence(run.error.message), run.retry_at && scheduleText.retryAt(formatTime(run.retry_at))]
-    : [run.state === "succeeded" && rows(run.rows), run.file, run.notified && scheduleText.notified(run.notified)];
+  const parts = [
+    (run.state === "succeeded" || !!run.notified) && rows(run.rows),
+    run.new_rows !== undefined && alertText.newRows(run.new_rows),
+    !run.error && run.file,
+    run.notified && scheduleText.notified(run.notified),
+    run.error && sentence(run.error.message),
+    run.error && run.retry_at && scheduleText.retryAt(formatTime(run.retry_at)),
+  ];
   return [...parts, ...(run.warnings ?? []).map((code) => warningText.byCode[code] ?? code)]
     .filter(Boolean)
     .join(" · ");
 }
 
-/** What an alert from Ask asks, and what it looks for in the answer. */
-function Question({ asked }: { asked: AskParams }) {
-  const tables = useTables().data;
-  const watched = readThreshold(asked.alert);
-  return (
-    <>
-      {tables && (
-        <QuestionInWords asked={asked} tables={tables}>
-          {(words) => (
-            <p>
-              <b>{alertText.question}:</b> {words}
-            </p>
-          )}
-        </QuestionInWords>
-      )}
-      {asked.complete_only && <p>{alertText.onlyComplete}</p>}
-      <p>
-        <b>{alertText.looksFor}:</b> {watched ? alertText.inWords(watched) : alertText.anyRow}
-      </p>
-    </>
-  );
-}
-
-/** Warns of the ties among today's rows. Who works in another study than the alert would count other rows. */
-function Ties({ asked, study }: { asked: AskParams; study?: string }) {
-  const { data } = useLoad(
-    async (abort) => {
-      if (!readQuestion(asked.q)?.each?.take) return [];
-      const own = studyOf([asked.table ?? ""]);
-      if (own !== study) return [UNKNOWN_TIES];
-      const statement = { sql: "", completeOnly: !!asked.complete_only };
-      return keptTies(asked, await readTables(), [undefined, statement], abort);
-    },
-    [asked, study],
-  );
-  return <Warnings warnings={data ?? []} />;
-}
-
 function Statement({ schedule: s, otherwise }: { schedule: Schedule; otherwise: string }) {
   const asked = questionOf(s);
-  if (asked) return <Question asked={asked} />;
+  if (asked) return <AlertQuestion kept={asked} />;
   return s.sql ? <pre>{s.sql}</pre> : <p class="muted">{s.compare ? peersText.onNote : otherwise}</p>;
 }
 
@@ -198,7 +170,7 @@ function Definition({ schedule: s }: { schedule: Schedule }) {
       />
       <Statement schedule={s} otherwise={reminderText.note} />
       <StudyNote studies={[s.study]} />
-      {asked && <Ties asked={asked} study={s.study} />}
+      {asked && <AlertWarnings kept={asked} study={s.study} />}
       {asked && <ShownSQL sql={s.sql!} />}
     </Card>
   );
@@ -209,7 +181,8 @@ function Actions({ schedule: s, changed }: { schedule: Schedule; changed(): void
     call("POST", v1`/schedules/${s.name}/${verb}`, { params }).then(changed);
   const remove = () => call("DELETE", v1`/schedules/${s.name}`).then(() => navigate(linkTo("schedules")));
   const asked = questionOf(s);
-  const change = () => changeInAsk({ ...asked, alert: undefined }, s.title ?? s.name, { schedule: s.name });
+  const change = () =>
+    changeInAsk({ ...asked, alert: undefined, study: undefined }, s.title ?? s.name, { schedule: s.name });
 
   return (
     <>

@@ -2,7 +2,7 @@ import type { Table } from "../api/types";
 import { formatCount, formatPeriod, monthsOf } from "../lib/format";
 import { groupBy, range, unique } from "../lib/lists";
 import { linkTo, route } from "../state/route";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { sendText } from "../text/send";
 import { batch as text } from "../text/months";
 import { Checkbox, type Choice, Select } from "../widgets/form";
@@ -103,9 +103,9 @@ export function Months({ rows, table, locked }: { rows: Row[]; table: Table; loc
         columns={[
           [sendText.month, monthOf],
           [sendText.file, (row) => <Origin row={row} />],
-          [t.deliveries.rows, ({ part }) => part.records > 0 && formatCount(part.records)],
+          [deliveryText.rows, ({ part }) => part.records > 0 && formatCount(part.records)],
           [
-            t.deliveries.status,
+            deliveryText.status,
             (row) => <Verdict row={row} table={table} common={common.map(([warning]) => warning)} />,
           ],
         ]}

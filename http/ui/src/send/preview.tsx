@@ -6,6 +6,7 @@ import { Understood } from "../deliveries/findings";
 import { typeInWords } from "../lib/format";
 import { useLoad } from "../state/load";
 import { route, setParams } from "../state/route";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { sendText } from "../text/send";
 import { type Choice, Input, Select } from "../widgets/form";
@@ -27,8 +28,8 @@ const encodings = [
 
 /** The load options that a person may have to set, with their labels and choices. */
 export const readingFields: [name: string, label: string, choices?: Choice[]][] = [
-  ["encoding", t.deliveries.encoding, encodings],
-  ["delimiter", t.deliveries.separator, Object.entries(t.separators)],
+  ["encoding", deliveryText.encoding, encodings],
+  ["delimiter", deliveryText.separator, Object.entries(t.separators)],
   [
     "decimal",
     sendText.decimals,

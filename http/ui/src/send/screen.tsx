@@ -12,6 +12,7 @@ import { range } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { linkTo, linkWith, redirect, route } from "../state/route";
 import { remember } from "../state/storage";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
 import { sendText } from "../text/send";
 import { answerText } from "../text/results";
@@ -32,7 +33,7 @@ export function SendScreen() {
   }, [route.value]);
 
   return (
-    <Page title={amends ? t.deliveries.sendCorrectedRows : t.deliveries.sendAFile}>
+    <Page title={amends ? deliveryText.sendCorrectedRows : t.shell.sendAFile}>
       {job ? <LoadProgress id={job} /> : <Await value={tables}>{(all) => <Steps tables={all} />}</Await>}
     </Page>
   );
@@ -93,20 +94,20 @@ function Steps({ tables }: { tables: Table[] }) {
         ) : (
           <div class="row">
             <Select
-              label={t.deliveries.table}
+              label={deliveryText.table}
               value={table.name}
               choices={tables.map(({ name }) => name)}
               onChange={change("table")}
             />
             {table.reference ? null : own ? (
               <Select
-                label={t.deliveries.hospital}
+                label={deliveryText.hospital}
                 value={source}
                 choices={own.map(hospitalChoice)}
                 onChange={change("source")}
               />
             ) : (
-              <HospitalInput label={t.deliveries.hospital} value={source} onChange={change("source")} />
+              <HospitalInput label={deliveryText.hospital} value={source} onChange={change("source")} />
             )}
             {monthly && !several && (
               <MonthPicker
@@ -160,7 +161,7 @@ function Destination(props: { uploads: StoredUpload[]; table: Table; source?: st
     const isList = table.reference || (table.database && !source && !period);
     const [{ delivery_id }, another] = uploads;
     if (source && !rolling && (another || !period)) return <Review {...props} />;
-    if (delivery_id) return <a href={linkTo("receipt", { id: delivery_id })}>{t.deliveries.viewReceipt}</a>;
+    if (delivery_id) return <a href={linkTo("receipt", { id: delivery_id })}>{deliveryText.viewReceipt}</a>;
     if (!amends && !isList && !source) return <Notice tone="info">{batch.chooseHospital}</Notice>;
     if (another) return <Notice tone="info">{batch.oneFileOnly}</Notice>;
     return <Review {...props} slot={amends ? { amends } : isList ? {} : { source, period }} />;

@@ -3,7 +3,7 @@ import type { Receipt, Table } from "../api/types";
 import { Findings, Remarks } from "../deliveries/findings";
 import { remarksOf } from "../deliveries/words";
 import { linkTo, linkWith } from "../state/route";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { sendText } from "../text/send";
 import { batch as text } from "../text/months";
 import { Notice } from "../widgets/notice";
@@ -61,7 +61,7 @@ export function Verdict({ row, table, common, ...ways }: Props) {
     return (
       <Notice tone={receipt.deleted ? "warn" : "info"}>
         {sendText.duplicate} {!!receipt.deleted && sendText.deletedSince(receipt.deleted)}{" "}
-        <a href={linkTo("receipt", { id: receipt.delivery_id })}>{t.deliveries.viewReceipt}</a>
+        <a href={linkTo("receipt", { id: receipt.delivery_id })}>{deliveryText.viewReceipt}</a>
       </Notice>
     );
   }

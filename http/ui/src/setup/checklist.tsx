@@ -7,7 +7,7 @@ import { SETUP_PAGES } from "../lib/manual";
 import { useList, useTables } from "../state/load";
 import { linkTo } from "../state/route";
 import { LetAnalystsIn } from "../tables/patients";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { setupText } from "../text/setup";
 import { Action } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
@@ -55,7 +55,7 @@ function ClosedTables() {
       <List
         label={setupText.closedTables}
         items={closed}
-        columns={[[t.deliveries.table, ({ name }) => name]]}
+        columns={[[deliveryText.table, ({ name }) => name]]}
         actions={(table) => <LetAnalystsIn table={table} done={roles.reload} />}
       />
     </Card>
@@ -75,7 +75,7 @@ export function ChecklistScreen() {
               columns={[
                 [setupText.step, ({ step }) => <b>{setupText.steps[step]?.[0] ?? step}</b>],
                 [
-                  t.deliveries.status,
+                  deliveryText.status,
                   ({ done }) => (
                     <span class={`badge ${done ? "good" : "info"}`}>{done ? setupText.done : setupText.open}</span>
                   ),

@@ -6,6 +6,7 @@ import { can, me } from "../api/me";
 import { readPlatform } from "../api/platform";
 import { pendingWarnings } from "../api/warnings";
 import { CONTENTS_PAGE, SCREEN_PAGES } from "../lib/manual";
+import { readIdentity } from "../state/identity";
 import { useLoad } from "../state/load";
 import { linkTo, parseRoute, redirect, route } from "../state/route";
 import { openStorage } from "../state/storage";
@@ -18,7 +19,6 @@ import { homeScreen, menuSections } from "./menu";
 import { claimBrowser } from "./owner";
 import { mayOpen, screens } from "./screens";
 import { Sidebar } from "./sidebar";
-import { readIdentity } from "./study";
 
 export function App() {
   const start = useLoad(async () => {

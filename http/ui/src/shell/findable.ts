@@ -3,9 +3,9 @@
 
 import { hospitalLabel, knownHospitals } from "../api/hospitals";
 import { readAll, v1 } from "../api/http";
-import { can, loadableSources } from "../api/me";
+import { can, createsIn, loadableSources, me } from "../api/me";
 import { isStudyCount } from "../api/names";
-import type { Table } from "../api/types";
+import type { SavedQuery, Table } from "../api/types";
 import { withName } from "../lib/format";
 import { type Entry, searchDictionary } from "../research/api";
 import { readTables } from "../state/load";
@@ -24,14 +24,21 @@ export interface Findable {
 /** People also look for a task, without knowing which page has it. */
 function pages(): Findable[] {
   const named = [...screens].map(([name, { label }]) => [name, label] as const);
-  return [...named, ...searchText.tasks].flatMap(([name, label]) =>
+  const offered = [...named, ...searchText.tasks].flatMap(([name, label]) =>
     label && isOffered(name) ? { label, link: linkTo(name) } : [],
   );
+  const optOuts = { label: searchText.optOuts, link: linkTo("tables", { table: "opt_outs" }) };
+  return createsIn("assay") && me.value.exposure ? [...offered, optOuts] : offered;
 }
 
 async function titled(path: string, list: string, screen: string): Promise<Findable[]> {
   const all = isOffered(list) ? await readAll<{ name: string; title?: string }>(path) : [];
   return all.map(({ name, title }) => ({ label: title || name, link: linkTo(screen, { name }) }));
+}
+
+async function charts(): Promise<Findable[]> {
+  const all = isOffered("charts") ? await readAll<SavedQuery>(v1`/saved`) : [];
+  return all.map(({ id, title = "" }) => ({ label: title, link: linkTo("s", { id }) }));
 }
 
 const ask = (table: string, question: object) => linkTo("ask", { table, q: JSON.stringify(question) });
@@ -53,9 +60,12 @@ function testsOf({ table, tests, measure, readable, standard }: Entry, namesTabl
   });
 }
 
-/** A hospital leads to its deliveries, or for a reader to its results by month. */
+/** A hospital leads to its deliveries, or for a reader to its results by month, in the table that has most. */
 function hospitalsIn(tables: Table[]): Findable[] {
-  const table = tables.find(({ measure }) => measure) ?? tables.find(({ reference }) => !reference);
+  const delivered = tables
+    .filter(({ reference, materialized, attached }) => !reference && !materialized && !attached)
+    .toSorted((a, b) => b.deliveries - a.deliveries);
+  const table = delivered.find(({ measure }) => measure) ?? delivered[0];
   const own = table && loadableSources(table);
   return knownHospitals.value.flatMap(({ source, name = source }) => {
     const label = hospitalLabel(source);
@@ -73,6 +83,9 @@ export function readFindable(): Record<Kind, Promise<Findable[]>> {
   const entries = isOffered("dictionary") || can("select") ? searchDictionary() : Promise.resolve([]);
   return {
     page: Promise.resolve(pages()),
+    chart: charts(),
+    alert: titled(v1`/schedules`, "schedules", "schedules"),
+    endpoint: titled(v1`/endpoints`, "endpoints", "endpoints"),
     dashboard: titled(v1`/dashboards`, "dashboards", "dashboard"),
     cohort: titled(v1`/cohorts`, "cohorts", "cohort"),
     study: titled(v1`/studies`, "studies", "study"),

@@ -40,7 +40,7 @@ export const screens = new Map<string, Screen>(
       load: async () => (await import("../deliveries/screen")).DeliveriesScreen,
     },
     send: {
-      label: t.deliveries.sendAFile,
+      label: t.shell.sendAFile,
       parent: "deliveries",
       rights: ["load"],
       load: async () => (await managing()).SendScreen,

@@ -33,8 +33,22 @@ export function Checks({ table }: { table: string }) {
       <EditForm<Limits> verb={tableText.save} path={path} save={save}>
         {(limits) => (
           <>
-            <Input name="rows" type="number" label={tableText.rowsChange} value={percent(limits.rows_change)} />
-            <Input name="nulls" type="number" label={tableText.nullsChange} value={percent(limits.nulls_change)} />
+            <Input
+              name="rows"
+              type="number"
+              min={0}
+              fractions
+              label={tableText.rowsChange}
+              value={percent(limits.rows_change)}
+            />
+            <Input
+              name="nulls"
+              type="number"
+              min={0}
+              fractions
+              label={tableText.nullsChange}
+              value={percent(limits.nulls_change)}
+            />
             <Checkbox name="codes" label={tableText.flagNewCodes} on={!!limits.new_codes} />
             <Checkbox name="ranges" label={tableText.ranges} on={!!limits.ranges} />
           </>

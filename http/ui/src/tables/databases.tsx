@@ -4,7 +4,7 @@ import { can } from "../api/me";
 import type { Version } from "../api/version";
 import { formatBytes } from "../lib/format";
 import { useList } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { databaseText, tableText } from "../text/tables";
 import { Confirm, Edit, Input, type Values } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
@@ -31,7 +31,16 @@ const storageColumns: ListColumn<Quota>[] = [
 ];
 
 function LimitField({ bytes }: { bytes?: number }) {
-  return <Input name="limit" type="number" label={databaseText.limit} value={bytes ? String(bytes / GB) : ""} />;
+  return (
+    <Input
+      name="limit"
+      type="number"
+      min={0}
+      fractions
+      label={databaseText.limit}
+      value={bytes ? String(bytes / GB) : ""}
+    />
+  );
 }
 
 export function DatabasesScreen() {
@@ -75,7 +84,7 @@ export function DatabasesScreen() {
     <Edit<Quota[]> list verb={databaseText.limitHospital} path={v1`/quotas`} save={setQuota}>
       {() => (
         <>
-          <HospitalInput name="source" label={t.deliveries.hospital} required />
+          <HospitalInput name="source" label={deliveryText.hospital} required />
           <LimitField />
         </>
       )}
@@ -100,7 +109,7 @@ export function DatabasesScreen() {
                 label={databaseText.byHospital}
                 items={all.filter((q) => q.source)}
                 empty={databaseText.noHospitalLimited}
-                columns={[[t.deliveries.hospital, (q) => hospitalLabel(q.source)], ...storageColumns]}
+                columns={[[deliveryText.hospital, (q) => hospitalLabel(q.source)], ...storageColumns]}
                 menu={administers ? actions : undefined}
               />
             </Card>

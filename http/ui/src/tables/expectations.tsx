@@ -72,7 +72,15 @@ function ExpectationForm(props: {
       {!everybody && <HospitalsInput name="sources" label={tableText.hospitals} values={now?.sources} />}
       <div class="row">
         <MonthPicker label={tableText.firstMonth} value={from} onChange={setPicked} />
-        <Input name="due" type="number" required label={tableText.due} value={String(now?.due_day ?? 10)} />
+        <Input
+          name="due"
+          type="number"
+          min={1}
+          max={3660}
+          required
+          label={tableText.due}
+          value={String(now?.due_day ?? 10)}
+        />
       </div>
       <Checkbox
         label={expectationText.history(history || !now?.history_before ? undefined : formatDay(now.history_before))}

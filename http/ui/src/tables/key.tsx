@@ -7,7 +7,7 @@ import { formatPeriod, formatTime } from "../lib/format";
 import { splitList } from "../lib/lists";
 import type { Cell } from "../lib/values";
 import { linkTo, route } from "../state/route";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { tableText } from "../text/tables";
 import { measure } from "../text/measure";
 import { setupText } from "../text/setup";
@@ -121,7 +121,7 @@ function Versions({ table, columns }: { table: string; columns: string[] }) {
     <Card title={setupText.versions}>
       <Form verb={setupText.showVersions} action={find}>
         <div class="row">
-          <HospitalInput name="source" label={t.deliveries.hospital} />
+          <HospitalInput name="source" label={deliveryText.hospital} />
           {columns.map((column, i) => (
             <Input name={String(i)} label={setupText.keyValue(column)} required />
           ))}
@@ -133,14 +133,14 @@ function Versions({ table, columns }: { table: string; columns: string[] }) {
           items={found.versions ?? []}
           empty={setupText.noVersions}
           columns={[
-            [t.deliveries.status, ({ state }) => <Badge state={state} />],
+            [deliveryText.status, ({ state }) => <Badge state={state} />],
             [
-              t.deliveries.receipt,
+              deliveryText.receipt,
               (v) => (
-                <a href={linkTo("receipt", { id: v.delivery_id })}>{formatPeriod(v.period) || t.deliveries.noMonth}</a>
+                <a href={linkTo("receipt", { id: v.delivery_id })}>{formatPeriod(v.period) || deliveryText.noMonth}</a>
               ),
             ],
-            [t.deliveries.received, (v) => formatTime(v.loaded_at)],
+            [deliveryText.received, (v) => formatTime(v.loaded_at)],
             ...found.columns.map((name, i): ListColumn<ResultVersion> => [name, (v) => v.values[i]]),
           ]}
         />

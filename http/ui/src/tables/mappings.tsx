@@ -4,7 +4,7 @@ import type { Mapping, Table } from "../api/types";
 import { readVersion, type Version } from "../api/version";
 import { ReadingFields } from "../send/preview";
 import { useList } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { sendText } from "../text/send";
 import { wide } from "../text/sources";
 import { tableText } from "../text/tables";
@@ -69,7 +69,7 @@ function SetMappings({ table }: { table: Table }) {
         </Confirm>
       }
       columns={[
-        [t.deliveries.hospital, (m) => sourceLabel(m.source)],
+        [deliveryText.hospital, (m) => sourceLabel(m.source)],
         [tableText.columns, (m) => <Renames columns={m.columns} tests={m.tests} />],
         [tableText.fileFormat, (m) => Object.entries(m.options ?? {}).map((option) => <p>{option.join(": ")}</p>)],
       ]}

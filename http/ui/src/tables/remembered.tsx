@@ -3,7 +3,7 @@ import { call, v1 } from "../api/http";
 import type { Mapping, Table } from "../api/types";
 import { formatTime } from "../lib/format";
 import { useList } from "../state/load";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { sendText } from "../text/send";
 import { wide } from "../text/sources";
 import { tableText } from "../text/tables";
@@ -38,7 +38,7 @@ export function RememberedColumns({ table: { name } }: { table: Table }) {
       value={{ ...all, data: rows }}
       empty={text.none}
       columns={[
-        [t.deliveries.hospital, (row) => hospitalLabel(row.source)],
+        [deliveryText.hospital, (row) => hospitalLabel(row.source)],
         [text.headings, (row) => row.header.join(", ")],
         [tableText.columns, (row) => <Renames columns={row.columns} tests={row.tests} />],
         [text.confirmed, (row) => [row.by, formatTime(row.at)].filter(Boolean).join(", ")],

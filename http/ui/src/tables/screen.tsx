@@ -1,15 +1,18 @@
 import { firstDashboard } from "../api/dashboard";
 import { read, readAll, v1 } from "../api/http";
-import { can, manages } from "../api/me";
+import { can, manages, onlyInStudies } from "../api/me";
 import { isStudyCount } from "../api/names";
 import type { Delivery, Table } from "../api/types";
 import { takesDeliveries } from "../charts/attendance";
+import { isLoadable } from "../deliveries/destinations";
 import { deliveryColumns, DeliveryHistory } from "../deliveries/history";
 import { formatBytes, formatCount, formatTime } from "../lib/format";
 import { useList, useLoad, useTables } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { attachedText } from "../text/attached";
+import { deliveryText } from "../text/deliveries";
 import { t } from "../text/en";
+import { optOutText } from "../text/optout";
 import { databaseText, tableText } from "../text/tables";
 import { storageText } from "../text/storage";
 import { Action } from "../widgets/form";
@@ -22,7 +25,8 @@ import { Checks } from "./checks";
 import { Expectations } from "./expectations";
 import { Key } from "./key";
 import { Mappings } from "./mappings";
-import { RecordOptOut, SimilarNumbers } from "./optout";
+import { OptOutPage } from "./optout";
+import { SimilarNumbers } from "./similar";
 import { Patients } from "./patients";
 import { Storage } from "./storage";
 import { Template } from "./template";
@@ -41,19 +45,23 @@ function AllTables() {
       title={t.shell.tables}
       actions={
         can("manage") && (
-          <a class="button primary" href={linkTo("new-table")}>
-            {tableText.newTable}
-          </a>
+          <>
+            {optOuts && manages(optOuts) && (
+              <a class="button" href={linkTo("tables", { table: optOuts.name })}>
+                {optOutText.title}
+              </a>
+            )}
+            <a class="button primary" href={linkTo("new-table")}>
+              {tableText.newTable}
+            </a>
+          </>
         )
       }
       menu={
         can("manage") && (
-          <>
-            {optOuts && <RecordOptOut done={all.reload} />}
-            <a class="button" href={linkTo("databases")}>
-              {databaseText.title}
-            </a>
-          </>
+          <a class="button" href={linkTo("databases")}>
+            {databaseText.title}
+          </a>
         )
       }
     >
@@ -72,7 +80,7 @@ function AllTables() {
                   columns={[
                     [tableText.name, ({ name }) => <a href={linkTo("tables", { table: name })}>{name}</a>],
                     [tableText.columns, (table) => table.columns.length],
-                    [t.deliveries.rows, (table) => (table.partial ? tableText.partlyHidden : formatCount(table.rows))],
+                    [deliveryText.rows, (table) => (table.partial ? tableText.partlyHidden : formatCount(table.rows))],
                     [tableText.size, (table) => !table.partial && formatBytes(table.bytes)],
                   ]}
                 />
@@ -94,7 +102,7 @@ function Held({ tables }: { tables: string[] }) {
     <ListCard
       label={tableText.waitingForApproval}
       value={held}
-      columns={[[t.deliveries.table, (d) => d.table], ...deliveryColumns]}
+      columns={[[deliveryText.table, (d) => d.table], ...deliveryColumns]}
       actions={(d) => (
         <a class="button" href={linkTo("receipt", { id: d.delivery_id })}>
           {tableText.review}
@@ -104,23 +112,28 @@ function Held({ tables }: { tables: string[] }) {
   );
 }
 
+/** A study's member manages the study's own tables, and only reads the platform's. */
+const keeps = (table: Table) => manages(table) || (can("approve") && !onlyInStudies("approve"));
+
 function TableDetails({ name }: { name: string }) {
   const value = useLoad(() => read<Table>(v1`/tables/${name}`), [name]);
+  if (value.data?.opt_out_list && manages(value.data) && !route.value.params.tab) {
+    return <OptOutPage list={value.data} changed={value.reload} />;
+  }
   return (
     <Page
       title={name}
       actions={
         value.data && (
           <>
-            {value.data?.opt_out_list && <RecordOptOut done={value.reload} />}
-            {value.data && !value.data.reference && (
+            {value.data && !value.data.reference && keeps(value.data) && (
               <a class="button" href={linkTo("tests", { table: name })}>
                 {tableText.testsAndUnits}
               </a>
             )}
-            {can("load") && value.data && !value.data.attached && (
+            {value.data && isLoadable(value.data) && !value.data.attached && (
               <a class="button primary" href={linkTo("send", { table: name })}>
-                {t.deliveries.sendAFile}
+                {t.shell.sendAFile}
               </a>
             )}
           </>
@@ -142,11 +155,10 @@ function TableDetails({ name }: { name: string }) {
         )
       }
     >
-      {value.data?.opt_out_list && manages(value.data) && <SimilarNumbers list={value.data} done={value.reload} />}
       <Await value={value}>
         {(table) => (
           <Tabs
-            label={t.deliveries.table}
+            label={deliveryText.table}
             tabs={[
               !!table.attached && ["files", attachedText.title, <Attached table={table} reload={value.reload} />],
               ["template", tableText.template, <Template table={table} reload={value.reload} />],
@@ -159,9 +171,9 @@ function TableDetails({ name }: { name: string }) {
                     {takesDeliveries(table) && <Key table={table} reload={value.reload} />}
                   </>,
                 ],
-              ["mappings", tableText.mappings, <Mappings table={table} />],
-              !table.reference && ["checks", tableText.checks, <Checks table={name} />],
-              !table.reference && ["expected", tableText.expectedFiles, <Expectations table={name} />],
+              keeps(table) && ["mappings", tableText.mappings, <Mappings table={table} />],
+              !table.reference && keeps(table) && ["checks", tableText.checks, <Checks table={name} />],
+              !table.reference && keeps(table) && ["expected", tableText.expectedFiles, <Expectations table={name} />],
               [
                 "history",
                 tableText.history,
@@ -169,7 +181,7 @@ function TableDetails({ name }: { name: string }) {
                   {!table.reference && (
                     <div class="row">
                       <HospitalInput
-                        label={t.deliveries.hospital}
+                        label={deliveryText.hospital}
                         value={route.value.params.source}
                         onChange={(source) => setParams({ source })}
                       />
@@ -201,8 +213,8 @@ function Changes({ table }: { table: string }) {
         [tableText.when, (c) => formatTime(c.at)],
         [tableText.who, (c) => c.by],
         [tableText.statement, (c) => <code>{c.statement}</code>],
-        [t.deliveries.rows, (c) => formatCount(c.rows)],
-        [t.deliveries.status, (c) => (c.state === "live" ? tableText.inEffect : <Badge state={c.state} />)],
+        [deliveryText.rows, (c) => formatCount(c.rows)],
+        [deliveryText.status, (c) => (c.state === "live" ? tableText.inEffect : <Badge state={c.state} />)],
       ]}
     />
   );

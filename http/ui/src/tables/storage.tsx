@@ -7,7 +7,7 @@ import { TablePublication } from "../cluster/publications";
 import { formatBytes, formatCount, formatPeriod } from "../lib/format";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { tableText } from "../text/tables";
 import { storageText } from "../text/storage";
 import { Edit, Input, openForm, type Values } from "../widgets/form";
@@ -52,11 +52,11 @@ function stateOf({ place, local_bytes, cold_bytes }: Period): string {
 
 const periodColumns: ListColumn<Period>[] = [
   [storageText.period, (p) => formatPeriod(p.period)],
-  [t.deliveries.rows, (p) => formatCount(p.rows)],
+  [deliveryText.rows, (p) => formatCount(p.rows)],
 ];
 const sizeColumn: ListColumn<Period> = [tableText.size, (p) => formatBytes(p.local_bytes + p.cold_bytes)];
 const tierColumns: ListColumn<Period>[] = [
-  [t.deliveries.status, (p) => <Badge state={stateOf(p)} />],
+  [deliveryText.status, (p) => <Badge state={stateOf(p)} />],
   [storageText.onDisk, (p) => p.local_bytes > 0 && formatBytes(p.local_bytes)],
   [storageText.cold, (p) => p.cold_bytes > 0 && formatBytes(p.cold_bytes)],
 ];

@@ -1,4 +1,5 @@
 import { call, type Params, read, v1 } from "../api/http";
+import { manages } from "../api/me";
 import type { Column, Mapping, Table } from "../api/types";
 import { readVersion } from "../api/version";
 import { sentence, typeInWords } from "../lib/format";
@@ -6,7 +7,7 @@ import { unique } from "../lib/lists";
 import { isNumeric } from "../lib/values";
 import { useList, useLoad } from "../state/load";
 import { tableText } from "../text/tables";
-import { type Choice, Confirm, Edit, EditForm, Input, openForm, Select, type Values } from "../widgets/form";
+import { Checkbox, type Choice, Confirm, Edit, EditForm, Input, openForm, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
@@ -44,6 +45,7 @@ function aliases(mappings: Mapping[], column: string): string[] {
 
 export function Template({ table, reload }: { table: Table; reload(): void }) {
   const path = v1`/tables/${table.name}`;
+  const edits = manages(table);
   const units = useLoad(() => read<Values>(path + "/units"), [path]);
   const mappings = useList<Mapping>(path + "/mappings");
 
@@ -64,9 +66,11 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
     return tableText.alsoTakes(held.map(({ name }) => (name.endsWith("__text") ? tableText.words : tableText.limits)));
   }
 
-  async function retype(column: string, type: string) {
+  async function retype(column: string, { type, force }: Values) {
     const run = (params?: Params) =>
-      call<{ rows: number; warnings: string[] }>("POST", path + "/retype", { params: { column, type, ...params } });
+      call<{ rows: number; warnings: string[] }>("POST", path + "/retype", {
+        params: { column, type, force: force && 1, ...params },
+      });
     const { rows, warnings } = await run({ dry_run: 1 });
     openForm(
       column,
@@ -86,10 +90,12 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
       <Card
         title={tableText.columns}
         actions={
-          <Confirm verb={tableText.addColumn} run={(column) => addColumns([column])}>
-            <Input name="name" label={tableText.name} required />
-            <Select name="type" label={tableText.type} choices={typeChoices()} />
-          </Confirm>
+          edits && (
+            <Confirm verb={tableText.addColumn} run={(column) => addColumns([column])}>
+              <Input name="name" label={tableText.name} required />
+              <Select name="type" label={tableText.type} choices={typeChoices()} />
+            </Confirm>
+          )
         }
       >
         <Await value={units}>
@@ -106,66 +112,77 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
                 [tableText.unit, (c) => known[c.name]],
                 [tableText.hospitalsCallIt, (c) => aliases(mappings.data ?? [], c.name).join(", ")],
               ]}
-              menu={({ name, type }) => (
-                <>
-                  {isNumeric(type) && lacking({ name, type }).length > 0 && (
-                    <Confirm verb={tableText.acceptOdd} title={name} run={() => addColumns(lacking({ name, type }))}>
-                      <p>{tableText.acceptOddEffect(name)}</p>
-                    </Confirm>
-                  )}
-                  {(isNumeric(type) || known[name]) && (
-                    <Edit<Values>
-                      verb={tableText.setUnit}
-                      title={name}
-                      path={path + "/units"}
-                      save={({ unit }, version) =>
-                        putSettings(version, { ...version.stored, [name]: unit }).then(units.reload)
-                      }
-                    >
-                      {(stored) => <Input name="unit" label={tableText.unit} value={stored[name]} />}
-                    </Edit>
-                  )}
-                  <Confirm verb={tableText.changeType} title={name} run={(values) => retype(name, values.type)}>
-                    <Select name="type" label={tableText.type} choices={typeChoices(type)} />
-                  </Confirm>
-                </>
-              )}
+              menu={
+                !edits
+                  ? undefined
+                  : ({ name, type }) => (
+                      <>
+                        {isNumeric(type) && lacking({ name, type }).length > 0 && (
+                          <Confirm
+                            verb={tableText.acceptOdd}
+                            title={name}
+                            run={() => addColumns(lacking({ name, type }))}
+                          >
+                            <p>{tableText.acceptOddEffect(name)}</p>
+                          </Confirm>
+                        )}
+                        {(isNumeric(type) || known[name]) && (
+                          <Edit<Values>
+                            verb={tableText.setUnit}
+                            title={name}
+                            path={path + "/units"}
+                            save={({ unit }, version) =>
+                              putSettings(version, { ...version.stored, [name]: unit }).then(units.reload)
+                            }
+                          >
+                            {(stored) => <Input name="unit" label={tableText.unit} value={stored[name]} />}
+                          </Edit>
+                        )}
+                        <Confirm verb={tableText.changeType} title={name} run={(values) => retype(name, values)}>
+                          <Select name="type" label={tableText.type} choices={typeChoices(type)} />
+                          <Checkbox name="force" label={tableText.retypeAnyway} />
+                        </Confirm>
+                      </>
+                    )
+              }
             />
           )}
         </Await>
       </Card>
-      <Card title={tableText.policy}>
-        <EditForm<Table>
-          key={JSON.stringify(table.columns)} // a change above makes a new version
-          verb={tableText.save}
-          path={path}
-          save={(policy, version) => putSettings(version, { policy }).then(reload)}
-        >
-          {({ policy }) => (
-            <div class="row">
-              <Select
-                name="columns"
-                label={tableText.unknownColumns}
-                value={policy?.columns}
-                choices={[
-                  ["refuse", tableText.refuseTheFile],
-                  ["ignore", tableText.ignoreThem],
-                  ["add", tableText.addThem],
-                ]}
-              />
-              <Select
-                name="widen"
-                label={tableText.valuesWithMoreDigits}
-                value={policy?.widen}
-                choices={[
-                  ["no", tableText.rejectTheRow],
-                  ["yes", tableText.widenTheType],
-                ]}
-              />
-            </div>
-          )}
-        </EditForm>
-      </Card>
+      {edits && (
+        <Card title={tableText.policy}>
+          <EditForm<Table>
+            key={JSON.stringify(table.columns)} // a change above makes a new version
+            verb={tableText.save}
+            path={path}
+            save={(policy, version) => putSettings(version, { policy }).then(reload)}
+          >
+            {({ policy }) => (
+              <div class="row">
+                <Select
+                  name="columns"
+                  label={tableText.unknownColumns}
+                  value={policy?.columns}
+                  choices={[
+                    ["refuse", tableText.refuseTheFile],
+                    ["ignore", tableText.ignoreThem],
+                    ["add", tableText.addThem],
+                  ]}
+                />
+                <Select
+                  name="widen"
+                  label={tableText.valuesWithMoreDigits}
+                  value={policy?.widen}
+                  choices={[
+                    ["no", tableText.rejectTheRow],
+                    ["yes", tableText.widenTheType],
+                  ]}
+                />
+              </div>
+            )}
+          </EditForm>
+        </Card>
+      )}
     </>
   );
 }

@@ -4,7 +4,7 @@ import { formatCount, formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { notify } from "../state/toast";
-import { t } from "../text/en";
+import { deliveryText } from "../text/deliveries";
 import { tableText } from "../text/tables";
 import { storageText } from "../text/storage";
 import { Confirm } from "../widgets/form";
@@ -42,9 +42,9 @@ export function Undoable({ reload }: { reload(): void }) {
         label={tableText.undoable}
         items={steps.data}
         columns={[
-          [t.deliveries.table, (step) => step.table],
-          [t.deliveries.status, (step) => tableText.steps[step.kind]],
-          [t.deliveries.rows, (step) => formatCount(step.rows)],
+          [deliveryText.table, (step) => step.table],
+          [deliveryText.status, (step) => tableText.steps[step.kind]],
+          [deliveryText.rows, (step) => formatCount(step.rows)],
           [tableText.keptUntil, (step) => formatTime(step.until)],
         ]}
         actions={({ table, sql }) =>

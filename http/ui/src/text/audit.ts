@@ -1,3 +1,5 @@
+import { byName, count, list } from "./en";
+
 export const auditText = {
   columns: {
     logged_at: "Time",
@@ -15,23 +17,60 @@ export const auditText = {
     detail: "Detail",
     as_of: "As of",
     occurrences: "Times",
+    requests: "Requests",
+    first_at: "First",
+    last_at: "Last",
+    rows_got: "Rows in their answers",
     rule_name: "Rule",
     rule_before: "Before",
     rule_after: "After",
   },
-  atEndOfUtc: "At the end of (UTC)",
+  atEndOf: (zone: string) => `At the end of (${zone})`,
+  onDay: (zone: string) => `Day (${zone})`,
+  since: (zone: string) => `Since (${zone})`,
   question: "Question",
   questions: {
+    people: "Who read the rows?",
+    could: "Who could read the rows on a day?",
+    reads: "Which requests read which data?",
     all: "What happened?",
-    reads: "Who read which data?",
-    rules: "Who could see what on a day?",
+    rules: "Which rules held on a day?",
     changes: "Which rules changed?",
     refusals: "Who was turned away?",
   },
   sinceTime: "Since, time of day",
-  untilUtc: "Until (UTC)",
+  until: (zone: string) => `Until (${zone})`,
   untilTime: "Until, time of day",
   study: "Study",
+  about: (subjects: string[]) => `About ${list(subjects)}.`,
+  unknownHospital: (typed: string) =>
+    `There is no hospital “${typed}”, and the log names none. Choose one from the list.`,
+  unknownStudy: (typed: string) => `There is no study “${typed}”, and the log names none. Choose one from the list.`,
+  severalStudies: (typed: string) => `Several studies have the title “${typed}”. Choose one from the list.`,
+  peopleNote: "A request counts if it could read such rows, even if its answer had only totals or nothing at all.",
+  readers: {
+    title: (users: number, subjects: string[], day: string) =>
+      `${users ? count(users, "user") : "Nobody"} could read ` +
+      `${subjects.length ? `the rows of ${list(subjects)}` : "patients' rows"} on ${day}`,
+    note:
+      "It covers every moment of that day. Roles that an identity provider gives at sign-in, and files outside Assay, " +
+      "are not in the log.",
+    download: "Download",
+    object: "Table",
+    through: "Through",
+    own: "A right of their own",
+    role: (name: string) => `The role ${name}`,
+    study: (title: string) => `The study “${title}”`,
+    identifier: "Patient numbers",
+    identifiers: byName({ clear: "In clear", shortened: "Shortened", pseudonym: "As pseudonyms", none: "Not shown" }),
+    rows: "Rows",
+    allRows: "All",
+    asItShows: "Whatever it shows with its owner's rights",
+    ofStudy: "Those of the study",
+    ofHospitals: (names: string[]) => `Only of ${list(names)}`,
+    byPolicies: (names: string[]) => `As far as ${list(names)} shows them`,
+    withoutOptOuts: "Without those who have opted out",
+  },
   backwards: "The end lies before the start. Choose an earlier start or a later end.",
   allSources: "Spell out long lists of hospitals, also in downloads",
 };

@@ -125,7 +125,9 @@ export const words = {
   noRows: "No rows match.",
   limited: (n: number) => `It is limited to ${number(n)} rows.`,
   ofCard: (name: string, text: string) => `“${name.replaceAll("; ", ", ")}”: ${text}`,
-  countsAll: "A card counts all hospitals. On the dashboard, you can again keep only those that delivered throughout.",
+  changeUnfiltered: (filters: string[]) =>
+    `${filters.join(", ")} does not apply, since it would cut the periods that are compared. Change and save the card.`,
+  onlyComplete: "Only the hospitals that delivered throughout.",
   filterTo: (label: string, value: string) => `Filter to ${label}: ${value}`,
   rowsOf: (title: string) => `Rows behind ${title}`,
 

@@ -6,6 +6,21 @@ export const exposureText = {
   summary: (users: number, others: number) =>
     `${count(users, "user")} can read patients' identifiers in clear` +
     (others ? `, ${others} of them not as administrator, steward or clerk of their own hospital.` : "."),
+  download: "Download",
+  headings: {
+    grantee: "Who",
+    grantee_kind: "User or role",
+    through: "As",
+    table_name: "Patients of",
+    way: "Through",
+    object: "Object",
+    rights_of: "With the rights of",
+    identifier: "Identifier",
+    opt_outs: "Opt-outs apply",
+    column_names: "Columns",
+    row_filter: "Rows",
+    note: "Note",
+  },
   inClear: "identifiable",
   ownRight: "a right on it",
   ways: "Who reaches what",

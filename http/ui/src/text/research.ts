@@ -28,6 +28,12 @@ export const cohortText = {
     `All patients of ${names.length > 3 ? `your ${count(names.length, "hospital")}` : names.join(", ")}`,
   changedSince:
     "The cohort has been changed, and this still uses its earlier criteria. To follow the cohort, choose Change and save.",
+  askedInStudy: (title: string) =>
+    `This question is about the rows of the study “${title}”, and you do not work in it now.`,
+  askedInOthersStudy: (title: string) =>
+    `This question is about the rows of the study “${title}”, which only its members read while it runs.`,
+  workInStudy: "Work in that study",
+  askOwnRows: "Ask it of the rows that I read",
   onlyOfStudy: (study: string) => `Only the rows of the study “${study}”.`,
   notForPlanning: (study: string) =>
     `This counts only the patients of “${study}”, so do not plan another study on it. Apply with these criteria, ` +
@@ -116,6 +122,13 @@ export const cohortText = {
 export const describeText = {
   title: "Describe a cohort",
   unsaved: "The unsaved cohort",
+  notInStudy: "Not in the study",
+  wholeStudy: "The study was approved for this cohort, so these are all its patients, as they were chosen then.",
+  noIndexInStudy: "The study lacks some rows by which its patients were chosen, so their index events are unknown.",
+  lacksCriterion: (title: string, tests: string[]) =>
+    `The study has no results of ${tests.join(", ")}, so it cannot tell who belongs to “${title}”.`,
+  describeAll: "Describe all patients of the study",
+  studyLacks: (tests: string[]) => `The study has no results of ${tests.join(", ")}.`,
   beside: "Beside",
   nothing: "no other cohort",
   chooseCohort: "Choose a saved cohort, or build one under Cohorts.",
@@ -193,6 +206,7 @@ export const studyText = {
   all: "Studies that concern you",
   intro: "A study lets its members read some patients' rows, for one purpose and until it ends.",
   none: "No study concerns you yet. Apply for one, and a steward decides on it.",
+  describeIt: "Describe its patients",
   askAboutIt: "Ask about its patients",
   parts: { what: "The study", who: "Its patients", data: "Its data", access: "Who reads it, and how long" },
   apply: "Apply for a study",
@@ -214,7 +228,8 @@ export const studyText = {
   lost: (names: string) => `The study needs a new approval to read ${names}.`,
   closed: (names: string) => `These tables are closed, because the study was narrowed after they were made: ${names}.`,
   send: "Send the application",
-  name: "Short name",
+  name: "Title",
+  endHasPassed: "The day on which access ends has passed. Choose one in the future.",
   purpose: "Purpose",
   ethics: "Ethics approval",
   ethicsField: "Ethics approval (committee and reference)",

@@ -1,4 +1,4 @@
-import { byName, count } from "./en";
+import { byName, count, list, number } from "./en";
 
 const weekdays = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
 const clock = (hour: number) => `${String(hour).padStart(2, "0")}:00`;
@@ -18,11 +18,22 @@ export const timingText = {
 const comparisons: Record<string, string> = { ">": "above", ">=": "at least", "<": "below", "<=": "at most" };
 
 interface Watched {
-  column: string;
+  results?: boolean;
+  column?: string;
   label?: string;
-  comparison: string;
-  threshold: string;
-  unit?: { value: string };
+  comparison?: string;
+  threshold?: string;
+  unit?: { value: string | null };
+  once?: boolean;
+}
+
+const wholeAnswer = "The whole answer, at every run";
+
+function inWords({ results, column, label = column, comparison = ">", threshold, unit, once }: Watched): string {
+  const inUnit = !unit ? "" : unit.value === null ? ", of results without a unit" : `, of results in ${unit.value}`;
+  if (results) return (once ? "New results, once for each" : "The results, at every run") + inUnit;
+  if (!column) return wholeAnswer;
+  return `${label} is ${comparisons[comparison]} ${threshold}${inUnit}${once ? ", once for each group" : ""}`;
 }
 
 export const alertText = {
@@ -30,11 +41,13 @@ export const alertText = {
   title: "Schedule or alert",
   note: "The question runs with your rights. A notice has only the title and a link, so the title must not name a patient.",
   rows: "Look for",
-  anyRow: "Any row of the answer",
+  wholeAnswer,
+  newResults: "New results",
+  newResultsNote: "You are told once of each result that meets the question's conditions, but not of today's.",
+  once: "Tell only when it first passes, and not at every run",
   comparison: "That is",
   comparisons,
-  inWords: ({ column, label = column, comparison, threshold, unit }: Watched) =>
-    `${label} is ${comparisons[comparison]} ${threshold}${unit ? ` ${unit.value}` : ""}`,
+  inWords,
   question: "Question",
   looksFor: "Looks for",
   onlyComplete: "Only the hospitals that delivered throughout",
@@ -50,10 +63,23 @@ export const alertText = {
   titleField: "Title, which notices show",
   threshold: "Threshold",
   notify: "If there is any, notify these mail addresses or webhooks",
-  file: "Write those rows to a file, such as s3://exports/labs-{date}.xlsx",
+  file: "Write all such rows to a file, such as s3://exports/labs-{date}.xlsx",
   unit: "In the unit",
-  anyUnit: "Any unit",
-  needsUnit: "The answer has several units. Choose that of the threshold, or ask with standard codes and units.",
+  noUnit: "(no unit)",
+  needsUnit: "Choose the unit in which the threshold is meant.",
+  otherUnits: (units: string[]) =>
+    `Results in ${list(units)} are not looked at. Make an alert for them too, or ask with standard codes and units.`,
+  lacksUnit:
+    "The threshold has no unit, so it also applies to results in other units. Choose Change, and save it with one.",
+  found: (time: string) => `What this alert found on ${time}, as far as you may read it and it still holds today.`,
+  foundNow: (time: string) => `This alert found rows on ${time}. These are the ones that you may read today.`,
+  foundNothing:
+    "None of those rows is there for you to read. They may have been corrected since, or be hidden from you.",
+  foundMore: (n: number) => `These are only the first ${count(n, "row")} of them.`,
+  openAlert: "Open the alert",
+  openQuestion: "Open the question",
+  showFound: "Show what it found",
+  newRows: (n: number) => (n ? `${number(n)} new` : "none new"),
   needsUTC: "This question converts times by itself. Leave the time zone at UTC, or its days and hours would be wrong.",
   needsEffect: "Name somebody to notify, or a file to write.",
 };
@@ -110,6 +136,7 @@ export const scheduleText = {
   attempts: "Attempts",
   outcome: "Outcome",
   openSQL: "Open SQL",
+  givenName: "Name for scripts (optional)",
   retryAt: (time: string) => `next attempt ${time}`,
   notified: (n: number) => `${count(n, "notice")} sent`,
 };

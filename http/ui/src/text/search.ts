@@ -5,13 +5,16 @@ export const searchText = {
   unavailable: (kinds: string) => `These could not be searched: ${kinds}.`,
   tasks: [
     ["tables", "Approve held files"],
-    ["tables", "Record an opt-out"],
     ["tables", "Map tests and units"],
     ["account", "Change your password"],
   ] as const,
+  optOuts: "Record or withdraw an opt-out",
   kinds: {
     page: "Page",
     dashboard: "Dashboard",
+    chart: "Saved chart",
+    alert: "Alert or schedule",
+    endpoint: "Endpoint",
     cohort: "Cohort",
     study: "Study",
     table: "Table",

@@ -46,6 +46,7 @@ export const tableText = {
   type: "Type",
   unit: "Unit",
   rewriteTheTable: "Rewrite the table",
+  retypeAnyway: "Go on even if leading zeros are lost, or if most cells do not fit and are kept as text beside it",
   retypeEffect: (n: number) => `This rewrites ${count(n, "row")} and cannot be undone.`,
   addColumn: "Add column",
   hospitalsCallIt: "Hospitals call it",

@@ -2,6 +2,7 @@ import { type ComponentChildren, Fragment } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { problemOf } from "../api/http";
 import { readVersion, type Source, type Version } from "../api/version";
+import { readNumber } from "../lib/numbers";
 import type { Option } from "../lib/search";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
@@ -165,8 +166,8 @@ export function Field({ label, hideLabel, children }: Labeled & { children: (id:
 /** Follows a value from outside, but keeps what the user enters until that changes. */
 function useDraft(value: string, isNumber = false) {
   const state = useState(value);
-  // "2.0" comes back as 2, while it may be on its way to "2.05".
-  const isSame = (draft: string) => isNumber && parseFloat(draft) === parseFloat(value);
+  // "2,0" comes back as 2, while it may be on its way to "2,05".
+  const isSame = (draft: string) => isNumber && parseFloat(readNumber(draft).number) === parseFloat(value);
   useLayoutEffect(() => state[1]((draft) => (isSame(draft) ? draft : value)), [value]);
   return state;
 }
@@ -184,21 +185,83 @@ function usePause(report?: (text: string) => void) {
   };
 }
 
-/** A text field. onChange fires when the user has finished, onInput at every key. min asks for a whole number. */
-export function Input(
-  props: Labeled & {
-    type?: string;
-    min?: number;
-    required?: boolean;
-    placeholder?: string;
-    suggestions?: Choice[];
-    onInput?: (value: string) => void;
-    /** onChange also fires whenever the typing pauses. */
-    live?: boolean;
-  },
-) {
+interface InputProps extends Labeled {
+  type?: string;
+  /** The least and the greatest number. With the least, it must be a whole one unless `fractions` is set. */
+  min?: number;
+  max?: number;
+  fractions?: boolean;
+  required?: boolean;
+  placeholder?: string;
+  suggestions?: Choice[];
+  onInput?: (value: string) => void;
+  /** onChange also fires whenever the typing pauses. */
+  live?: boolean;
+}
+
+/** A field of one line. onChange fires when the user has finished, onInput at every key. */
+export const Input = (props: InputProps) =>
+  props.type === "number" ? <NumberInput {...props} /> : <TextInput {...props} />;
+
+/** Gives its form and its listeners only a number that is sure to be the one that was meant, spelled with a point. */
+function NumberInput({ min, max, fractions, ...props }: InputProps) {
   const afterPause = usePause(props.onChange);
-  const [draft, setDraft] = useDraft(props.value ?? "", props.type === "number");
+  const [draft, setDraft] = useDraft(props.value ?? "", true);
+  const [isTyping, setTyping] = useState(false);
+  const read = (text: string) => readNumber(text, { min, max, whole: min !== undefined && !fractions });
+  const { number, refusal } = read(draft);
+  const message = refusal ? t.widgets.misread[refusal](draft.trim(), min, max) : "";
+
+  const field = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => field.current!.setCustomValidity(message), [message]);
+
+  function type(text: string) {
+    const { number, refusal } = read(text);
+    setDraft(text);
+    setTyping(true);
+    if (!refusal) props.onInput?.(number);
+    afterPause(props.live && !refusal ? number : undefined);
+  }
+
+  function finish(text: string) {
+    const { number, refusal } = read(text);
+    afterPause();
+    setTyping(false);
+    if (!refusal) props.onChange?.(number);
+  }
+
+  return (
+    <Field {...props}>
+      {(id) => (
+        <>
+          <input
+            ref={field}
+            id={id}
+            class="numeric"
+            required={props.required}
+            placeholder={props.placeholder}
+            autocomplete="off"
+            aria-invalid={!!refusal && !isTyping}
+            aria-describedby={refusal && `${id}-refusal`}
+            value={draft}
+            onInput={(event) => type(event.currentTarget.value)}
+            onChange={(event) => finish(event.currentTarget.value)}
+          />
+          {props.name && <input type="hidden" name={props.name} value={number} />}
+          {refusal && (!isTyping || props.live) && (
+            <small id={`${id}-refusal`} class="refusal" role="alert">
+              {message}
+            </small>
+          )}
+        </>
+      )}
+    </Field>
+  );
+}
+
+function TextInput(props: InputProps) {
+  const afterPause = usePause(props.onChange);
+  const [draft, setDraft] = useDraft(props.value ?? "");
 
   function type(text: string) {
     setDraft(text);
@@ -234,8 +297,7 @@ export function Input(
             id={id}
             name={props.name}
             type={props.type as "text"}
-            min={props.min}
-            step={props.min === undefined ? "any" : 1}
+            pattern={props.required ? ".*\\S.*" : undefined} // blanks alone are nothing
             required={props.required}
             placeholder={props.placeholder}
             autocomplete={props.type === "password" ? "new-password" : "off"}

@@ -36,7 +36,8 @@ export function nearHospital(list: Hospital[], text: string): Hospital | undefin
 
 const MAX_QUESTIONS = 5;
 
-const useKnownHospitals = () => useLoad(refreshHospitals, []).data ?? knownHospitals.value;
+const useKnownHospitals = (given?: Hospital[]) =>
+  useLoad(async () => given ?? refreshHospitals(), [given]).data ?? given ?? knownHospitals.value;
 
 /** A name stands for its hospital's code, unless it is a code itself. */
 const codeOf = (list: Hospital[], typed: string) =>
@@ -82,6 +83,8 @@ function Doubts({
 interface Props {
   label: string;
   name?: string;
+  /** What it offers, in place of the hospitals whose entries the user sees. */
+  list?: Hospital[];
 }
 
 /**
@@ -89,7 +92,7 @@ interface Props {
  * plain field. onChange fires when the user has finished.
  */
 export function HospitalInput(props: Props & { value?: string; required?: boolean; onChange?(code: string): void }) {
-  const list = useKnownHospitals();
+  const list = useKnownHospitals(props.list);
   const [text, setText] = useState(props.value ?? "");
   const [typing, setTyping] = useState(false);
   useLayoutEffect(() => setText(props.value ?? ""), [props.value]);
@@ -126,7 +129,7 @@ export function HospitalInput(props: Props & { value?: string; required?: boolea
 export function HospitalsInput(
   props: Props & { values?: string[]; placeholder?: string; onChange?(codes: string[]): void },
 ) {
-  const list = useKnownHospitals();
+  const list = useKnownHospitals(props.list);
   const [codes, setCodes] = useState(props.values ?? []);
   const [typed, setTyped] = useState("");
   const isCode = (text: string) => list.some((h) => h.source === text);

@@ -1,11 +1,13 @@
 import { CircleAlert, CircleCheck, Info, TriangleAlert } from "lucide";
 import type { ComponentChildren } from "preact";
 import { problemOf } from "../api/http";
-import type { Warning } from "../api/types";
+import type { Problem, Warning } from "../api/types";
 import { sentence } from "../lib/format";
 import { unique } from "../lib/lists";
 import { errorPage } from "../lib/manual";
+import { plainAdvice, plainMessage } from "../lib/messages";
 import type { Loading } from "../state/load";
+import { route } from "../state/route";
 import { t } from "../text/en";
 import { Icon } from "./icon";
 import { Refusal, type Remedy } from "./refusal";
@@ -35,6 +37,19 @@ export function ErrorHelp({ code }: { code: string }) {
   );
 }
 
+/** On these screens, people write statements or set flags, and so get the server's own words. */
+const isTechnical = () => ["sql", "cluster", "setup", "activity"].includes(route.value.screen);
+
+function inUsersWords(problem: Problem): Problem {
+  if (isTechnical()) return problem;
+  const known = t.widgets.problems[problem.code];
+  return {
+    ...problem,
+    detail: known ?? plainMessage(problem.detail),
+    hint: known ? "" : plainAdvice(problem.hint ?? ""),
+  };
+}
+
 export function Failure({ error, retry, remedies }: { error: unknown; retry?: () => void; remedies?: Remedy[] }) {
   if (!error) return null;
   const problem = problemOf(error);
@@ -46,7 +61,7 @@ export function Failure({ error, retry, remedies }: { error: unknown; retry?: ()
     );
   }
 
-  const { code, detail, hint, suggestions } = problem;
+  const { code, detail, hint, suggestions } = inUsersWords(problem);
   return (
     <Notice tone={code === "canceled" ? "info" : "bad"}>
       <p>{sentence(detail)}</p>
@@ -122,6 +137,8 @@ export function Notes({ notes }: { notes: string[] }) {
   ) : null;
 }
 
-/** Warnings in the server's words, for whoever has written a statement or changed a rule. */
+/** The server's warnings, for whoever has written a statement or changed a rule. */
 export const Verbatim = ({ warnings = [] }: { warnings?: Warning[] }) =>
-  unique(warnings.map(({ message }) => sentence(message))).map((text) => <Notice tone="warn">{text}</Notice>);
+  unique(warnings.map(({ message }) => sentence(isTechnical() ? message : plainMessage(message)))).map((text) => (
+    <Notice tone="warn">{text}</Notice>
+  ));

@@ -42,6 +42,8 @@ import "./understood";
 import "./studies";
 import "./answers";
 import "./model";
+import "./destinations";
+import "./roles";
 import "./signin";
 import "./owed";
 import "./demo";

@@ -51,7 +51,7 @@ story("an analyst asks, charts and downloads", "analyst1", async (p) => {
   await p.click("Open in the editor");
   await p.click("Explain");
   await p.see("Scan labs");
-  await p.see(/^EXPLAIN SELECT/); // in the history
+  await p.see(/^EXPLAIN WITH/); // in the history
   await p.inspect("plan");
 });
 

@@ -149,7 +149,7 @@ story("a member's answers, counts, charts and downloads name the study that is r
   match((await save(p, "CSV")).name, /^sepsis-in-adults-/);
   await p.open("cohort");
   await p.click("Apply for another study");
-  await p.fill({ "Short name": "next", Purpose: "Planning", "Access ends on": "2040-01-01" });
+  await p.fill({ Title: "next", Purpose: "Planning", "Access ends on": "2040-01-01" });
   await p.page.getByRole("checkbox", { name: "mic" }).check();
   await p.click("Send the application");
   await p.see("A steward who has no part");
@@ -279,7 +279,7 @@ story("a card warns of its ties, and has all its rows with their hospital and mo
   );
 });
 
-story("a card says that it may name a patient, leaves no hospital out, and lags behind its cohort", null, async (p) => {
+story("a card says that it may name a patient, and lags behind its cohort", null, async (p) => {
   await become(p, "root");
   await ask(p, { filters: [{ column: "patient", op: "is", value: "P17" }], groups: [{ column: "organism" }] });
   await p.click("Add to dashboard");
@@ -292,9 +292,6 @@ story("a card says that it may name a patient, leaves no hospital out, and lags 
   await p.click("Actions: Case P17");
   await p.click("Show rows");
   doesNotMatch((await save(p, "Download Excel")).name, /p17/i);
-  await p.openAfresh("ask?table=cultures&complete_only=true");
-  await p.click("Add to dashboard");
-  await p.see("A card counts all hospitals");
 
   const having = (hospital: string) => ({
     criteria: [{ table: "cultures", where: [{ column: "_source", op: "is", value: hospital }] }],
@@ -326,6 +323,7 @@ story("an alert names its study, and warns of its ties", null, async (p) => {
   await p.workIn("burns");
   await ask(p, firstOutcomes);
   await p.click("Schedule");
+  await p.choose("Look for", "The whole answer, at every run");
   await p.page.locator("[name=file]").fill(`file://${scratch}/outcomes.csv`);
   await p.confirm({ Title: "Outcomes" });
   const page = p.page.locator("main[data-screen=schedules]");

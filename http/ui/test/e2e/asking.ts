@@ -140,7 +140,8 @@ story("percentiles and bins keep tests and units apart", "asker", async (p) => {
   await enter(p, "Percentile", "97.5");
   await p.click("Add calculation");
   await p.choose("Calculation", "Average of");
-  await p.click("Pick a test");
+  await p.see("Each test has its own figures");
+  await p.click("Add filter");
   await p.tick(/^Glucose/);
   const glucose = "FROM panels WHERE test = '2345-7'";
   const both = "PERCENTILE_CONT(0.975) WITHIN GROUP (ORDER BY value), SUM(value) / COUNT(value)";
@@ -263,7 +264,7 @@ story("a reported limit is outside a range only if it certainly is", "asker", as
   for (const [condition, rows] of Object.entries({ "is above": 1, "is at least": 2, is: 1, "is at most": 3 })) {
     await p.choose("Condition", condition);
     await enter(p, "Value", "10");
-    await expectAnswer(p, `SELECT ${rows}`);
+    await expectAnswer(p, `SELECT 'A', ${rows}`);
     deepEqual(await p.warnings().then((all) => all.filter((text) => text.includes("limits"))), []);
   }
 });

@@ -18,11 +18,11 @@ story("an auditor asks who read, who could see, and who was turned away", "audit
   await p.see(/^unknown-table$/);
   await p.choose("Question", "Which rules changed?");
   await p.see(/^mask created$/);
-  await p.choose("Question", "Who could see what on a day?");
+  await p.choose("Question", "Which rules held on a day?");
   await p.see(/^role administrator$/);
   await p.inspect("audit-rules");
 
-  await p.choose("Question", "Who read which data?");
+  await p.choose("Question", "Which requests read which data?");
   for (const Hospital of [MARKUP, "Lakeside"]) {
     await p.fill({ Hospital });
     await p.page.keyboard.press("Enter");
@@ -40,7 +40,7 @@ story("an auditor asks who read, who could see, and who was turned away", "audit
   await p.see("visits.days,visits.ward");
   await p.fill({ Study: MARKUP });
   await p.page.keyboard.press("Enter");
-  await p.see(/^0 rows/);
+  await p.see(`There is no study “${MARKUP}”`);
   await api("POST", "/sql", "DROP MASK ON visits (ward)");
   await api("POST", "/sql", "DROP TABLE visits");
 });

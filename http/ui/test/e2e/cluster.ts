@@ -25,7 +25,7 @@ export async function eventually(what: string, holds: () => Promise<unknown>) {
   }
 }
 
-let nextPort = randomInt(10_000, 20_000);
+let nextPort = Number(process.env.ASSAY_E2E_FIRST_PORT ?? randomInt(10_000, 20_000));
 
 /** These ports lie below the ephemeral range, so no outgoing connection takes one before its node listens. */
 export async function freeAddress(): Promise<string> {

@@ -124,11 +124,12 @@ story(
     await p.click("Set up reminders");
     const days = "Days from the due date, such as -3, 1, 14";
     const notify = "If any hospital is reminded, also notify these mail addresses and webhooks";
-    const texts = ["Name", "Title, which notices show", "Description", "Table", "Time zone", "Database", days, notify];
+    const name = "Name for scripts (optional)";
+    const texts = [name, "Title, which notices show", "Description", "Table", "Time zone", "Database", days, notify];
     await p.fill(Object.fromEntries(texts.map((label) => [label, MARKUP])));
     await p.page.keyboard.press("Enter");
     await p.see("Write the days as whole numbers");
-    await p.fill({ Name: "due", Table: "panel", "Time zone": "UTC", Database: "", [days]: "-3, 1", [notify]: "" });
+    await p.fill({ [name]: "due", Table: "panel", "Time zone": "UTC", Database: "", [days]: "-3, 1", [notify]: "" });
     await p.page.keyboard.press("Enter");
     await p.see("Reminders need mail");
   },

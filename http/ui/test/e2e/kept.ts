@@ -213,8 +213,9 @@ story("an alert shows its title and question, and is changed in Ask", null, asyn
   await p.page.goto(`${node.url}/#/${highestIn("icu")}`);
 
   await p.click("Schedule");
+  await p.choose("When", "At set times");
   await p.choose("How often", "Every week");
-  await p.page.locator("[name=column]").selectOption({ index: 1 });
+  await p.page.locator("[name=look]").selectOption({ index: 1 });
   await p.page.locator("[name=file]").fill(`file://${folder}/alert.csv`);
   await p.confirm({ Title: "Level drift", Threshold: "96.5" });
   await p.page.getByRole("heading", { name: "Level drift", level: 1 }).waitFor();
@@ -230,7 +231,7 @@ story("an alert shows its title and question, and is changed in Ask", null, asyn
   await chooseLowest(p, "icu");
   await p.click("Save to the alert");
   await p.see("which is no longer in the answer");
-  await p.page.locator("[name=column]").selectOption({ index: 1 });
+  await p.page.locator("[name=look]").selectOption({ index: 1 });
   await p.choose("That is", "below");
   await p.confirm({ Threshold: "95" });
   await p.see(/Lowest.* level is below 95$/);

@@ -407,12 +407,14 @@ async function checkTies() {
   const spelled = (c: Culture) => read.map((column) => c[column] ?? "~").join();
   const tied = tiedRows(cultures, [...per], last);
   const kept = tied.map((rows) => rows.reduce((a, b) => (spelled(b) < spelled(a) ? b : a)));
-  const groups = groupBy(kept, (c) => [...grouped.map((column) => c[column]), c.taken.slice(0, 4)].join());
-  deepEqual(
-    asLines((await select(sql)).map(Object.values)),
-    asLines([...groups].map(([key, all]) => [key, all.length, all.filter((c) => c.outcome === "S").length])),
-    sql,
+  const years = unique(cultures.map(({ taken }) => taken.slice(0, 4)));
+  const model = [...groupBy(kept, (c) => grouped.map((column) => `${c[column]},`).join(""))].flatMap(([key, series]) =>
+    years.map((year) => {
+      const all = series.filter(({ taken }) => taken.startsWith(year));
+      return [key + year, all.length, all.filter((c) => c.outcome === "S").length];
+    }),
   );
+  deepEqual(asLines((await select(sql)).map(Object.values)), asLines(model), sql);
 
   const differing = tied.filter((rows) => unique(rows.map(spelled)).length > 1);
   const byColumn = read.map((column) => tied.filter((rows) => unique(rows.map((c) => c[column])).length > 1).length);
@@ -458,28 +460,42 @@ async function checkRelated() {
 
   const msOf = ({ taken }: Culture) => Date.parse(`${taken}Z`);
   const period = (c: Culture) => periodOf(msOf(c), step);
-  function figureOf(rows: Culture[]): number {
+  function figureOf(rows: Culture[]): number | null {
     const values = rows.map(({ mic }) => mic / 1000);
-    if (fn === "sum") return values.reduce((a, b) => a + b, 0);
-    return fn === "max" ? Math.max(...values) : fn === "count" ? rows.length : unique(rows.map(personOf)).length;
-  }
-  function relatedOf(rows: Culture[]): number | null {
-    const [own, series] = [period(rows[0]), cultures.filter((c) => !byOrganism || c.organism === rows[0].organism)];
-    if (show === "share") return (100 * figureOf(rows)) / figureOf(within ? series : cultures);
-    if (show === "running") return figureOf(series.filter((c) => period(c) <= own));
-    const yearBefore = Number(own.slice(0, 4)) - 1 + own.slice(4);
-    const wanted = show.startsWith("yearly") ? yearBefore : periodBefore(msOf(rows[0]), step);
-    const earlier = series.filter((c) => period(c) === wanted);
-    if (!earlier.length) return null;
-    const change = figureOf(rows) - figureOf(earlier);
-    return show.endsWith("percent") ? (figureOf(earlier) ? (100 * change) / figureOf(earlier) : null) : change;
+    if (fn === "count" || fn === "patients") return fn === "count" ? rows.length : unique(rows.map(personOf)).length;
+    if (!rows.length) return null;
+    return fn === "sum" ? values.reduce((a, b) => a + b, 0) : Math.max(...values);
   }
 
-  const model = groupBy(cultures, (c) => (byOrganism ? `${period(c)},${c.organism}` : period(c)));
+  // Each month with a culture was delivered, so an organism that it lacks counts as zero.
+  const hasZeros = ["month", "quarter", "year"].includes(step);
+  const hasRow = (key: string, series: Culture[]) => (hasZeros ? cultures : series).some((c) => period(c) === key);
+  const figureIn = (key: string, series: Culture[]) => figureOf(series.filter((c) => period(c) === key));
+
+  function relatedOf(sample: Culture, series: Culture[]): number | null {
+    const own = period(sample);
+    const figure = figureIn(own, series);
+    if (show === "running") return figureOf(series.filter((c) => period(c) <= own));
+    if (figure === null) return null;
+    if (show === "share") return (100 * figure) / figureOf(within ? series : cultures)!;
+    const yearBefore = Number(own.slice(0, 4)) - 1 + own.slice(4);
+    const wanted = show.startsWith("yearly") ? yearBefore : periodBefore(msOf(sample), step);
+    const earlier = hasRow(wanted, series) ? figureIn(wanted, series) : null;
+    if (earlier === null) return null;
+    return show.endsWith("percent") ? (earlier ? (100 * (figure - earlier)) / earlier : null) : figure - earlier;
+  }
+
+  const model = [...groupBy(cultures, (c) => (byOrganism ? `,${c.organism}` : ""))].flatMap(([organism, series]) =>
+    [...groupBy(hasZeros ? cultures : series, period)].map(([key, [sample]]) => [
+      key + organism,
+      rounded(figureIn(key, series)),
+      rounded(relatedOf(sample, series)),
+    ]),
+  );
   const { rows } = await send("POST", "/sql", sql);
   deepEqual(
     asLines(rows.map((row: unknown[]) => [row.slice(0, groups.length), row.slice(-2).map(rounded)])),
-    asLines([...model].map(([key, all]) => [key, rounded(figureOf(all)), rounded(relatedOf(all))])),
+    asLines(model),
     sql,
   );
 }

@@ -9,7 +9,7 @@ story("a steward schedules a statement, runs it, pauses it and sees it fail", "s
   await p.click("New schedule");
   await p.page.locator("dialog textarea").waitFor();
   await p.choose("How often", "By a cron expression");
-  const fields = await p.page.locator("dialog input:not([type=number])").all();
+  const fields = await p.page.locator("dialog input:not(.numeric, [type=hidden])").all();
   for (const field of fields) await field.fill(MARKUP);
   await p.choose("When", "When a delivery changes");
   await p.fill({ Table: MARKUP });
@@ -17,7 +17,12 @@ story("a steward schedules a statement, runs it, pauses it and sees it fail", "s
   await p.see(/cannot be used as a name/);
 
   for (const field of fields) await field.fill("");
-  await p.fill({ Name: "tick", Description: MARKUP, Table: "labs", SQL: "INSERT INTO ticks VALUES (:period)" });
+  await p.fill({
+    "Name for scripts (optional)": "tick",
+    Description: MARKUP,
+    Table: "labs",
+    SQL: "INSERT INTO ticks VALUES (:period)",
+  });
   await p.photograph("new-schedule");
   await p.confirm();
   await p.click("Pause");

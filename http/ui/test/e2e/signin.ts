@@ -85,13 +85,15 @@ story("a clerk is invited, enrolls, forgets the password, hears of a study and d
   await p.notified("Strict sign-in is on");
 
   await p.open("tables");
+  await p.click("Opt-outs");
+  await p.fill({ "Search by patient number": MARKUP });
   await p.click("Record an opt-out");
-  await p.fill({ "Hospital's code": MARKUP });
-  await p.confirm({ "Hospital's code": "H1", "Patient number, as the hospital writes it": MARKUP });
+  await p.fill({ Hospital: MARKUP });
+  await p.confirm({ Hospital: "H1", "Patient number, as the hospital writes it": MARKUP });
   await p.see("matches nobody");
   await p.click("Record an opt-out");
   await p.photograph("opt-out");
-  await p.confirm({ "Hospital's code": "H1", "Patient number, as the hospital writes it": "p-4711" });
+  await p.confirm({ Hospital: "H1", "Patient number, as the hospital writes it": "p-4711" });
   await p.click("Same patient");
   await p.confirm();
   await p.control("Same patient").waitFor({ state: "detached" });

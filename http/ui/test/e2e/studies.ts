@@ -103,10 +103,10 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.confirm({ Name: `Kidneys ${MARKUP}` });
   await p.offer("Save as").waitFor({ state: "attached" });
   await p.click("Apply for a study");
-  const texts = ["Hospitals", "First month, such as 2025-01", "Last month", "Members", "Tests", "Short name"];
+  const texts = ["Hospitals", "First month, such as 2025-01", "Last month", "Members", "Tests", "Title"];
   for (const label of [...texts, "Ethics approval (committee and reference)"])
     for (const value of [MARKUP, ""]) await p.fill({ [label]: value });
-  await p.fill({ "Short name": "Kidney", Purpose: `Diabetes ${MARKUP}`, "Access ends on": "2040-01-01" });
+  await p.fill({ Title: "Kidney", Purpose: `Diabetes ${MARKUP}`, "Access ends on": "2040-01-01" });
   await p.fill({ Members: "mo" });
   await p.choose("Tests", "HbA1c (A1C)");
   await p.choose("Tests", "Creatinine (CREA)");
@@ -305,6 +305,7 @@ story("a question takes one result of each patient, and becomes a schedule", nul
   await p.page.goto(`${p.page.url()}&complete_only=true`);
   await p.page.getByLabel(/^Keep only the hospitals/).waitFor();
   await p.click("Schedule");
+  await p.choose("When", "At set times");
   await p.choose("How often", "Every week");
   await p.choose("Look for", "Median of img_src_x");
   for (const value of [MARKUP, ""])
@@ -340,7 +341,7 @@ story("a table gets a mapping, and an application is filled in from lists", null
     await p.choose(label, option, option.slice(0, 2));
   }
   await p.page.reload();
-  await p.fill({ "Short name": "picked", Purpose: "Lists", "Access ends on": "2040-01-01" });
+  await p.fill({ Title: "picked", Purpose: "Lists", "Access ends on": "2040-01-01" });
   await p.inspect("application-pickers");
   const sent = p.page.waitForRequest((request) => request.method() === "PUT");
   await p.click("Send the application");
@@ -450,8 +451,8 @@ story("the audit log tells one study from another", null, async (p) => {
   await p.open("audit?question=reads&study=kidney&table=labs&user=dana");
   await p.page.locator(".grid td").getByText("dana").first().waitFor();
   await p.open("audit?study=kid");
-  await p.see(/^0 rows/);
-  await p.open("audit?study=kidney&user=sam");
+  await p.see("There is no study “kid”");
+  await p.open("audit?question=all&study=kidney&user=sam");
   await p.see("approve study");
   node.child.kill();
 });

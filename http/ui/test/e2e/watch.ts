@@ -13,7 +13,9 @@ function observe(markup: string) {
   if (location.pathname.startsWith("/docs")) return; // the manual has pictures, and a Go test of its search field
   const { sighted } = window as unknown as { sighted(kind: Sighting, text: string): void };
   const known = new WeakSet<Element>();
-  const isText = (input: HTMLInputElement) => ["text", "search"].includes(input.type) && !input.readOnly;
+  // A field for numbers hands on nothing else.
+  const isText = (input: HTMLInputElement) =>
+    ["text", "search"].includes(input.type) && !input.readOnly && !input.matches(".numeric");
   // The URL changes before the screen does, and the old screen can still draw a field in between.
   const screen = () => document.querySelector("main")?.dataset.screen ?? "signin";
   // The search of a list, a picker or the console is the same code on every screen, and its text goes nowhere else.

@@ -207,6 +207,7 @@ async function checkCard(p: Person, drawn: Drawn, title: string, headings: strin
   await p.click("Add to dashboard");
   await p.choose("Dashboard", "New dashboard");
   await p.fill({ Title: title, "Title of the dashboard": title });
+  if (drawn.inCohort && !drawn.test) await p.tick("Test"); // the cohort names a test, so the card would ignore it
   await p.click("Add to dashboard");
   await p.click("Open the dashboard");
   const csv = await downloadCard(p, title);

@@ -43,7 +43,7 @@ export const alertText = {
   rows: "Look for",
   wholeAnswer,
   newResults: "New results",
-  newResultsNote: "You are told once of each result that meets the question's conditions, but not of today's.",
+  newResultsNote: "You are told once of each result that meets the question's conditions and arrives from now on.",
   once: "Tell only when it first passes, and not at every run",
   comparison: "That is",
   comparisons,

@@ -88,12 +88,14 @@ func (h handoverHandlers) listThings(r *http.Request, from, to *access.User, ans
 		if o.Owner.UserID != from.ID {
 			continue
 		}
-		answer.Items = append(answer.Items, handedOver{Kind: o.Kind, Name: o.Name, RunsAsOwner: o.RunsAsOwner,
+		answer.Items = append(answer.Items, handedOver{
+			Kind: o.Kind, Name: o.Name, RunsAsOwner: o.RunsAsOwner,
 			give: func() error {
 				warnings, err := h.owners.alterOwner(r, o, to.Name, "")
 				answer.Warnings = append(answer.Warnings, warnings...)
 				return err
-			}})
+			},
+		})
 	}
 
 	studies := h.studies.studies(r)

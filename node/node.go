@@ -33,6 +33,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/node/rollups"
 	"github.com/assaydb/assay/node/schedule"
+	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/node/tiering"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
@@ -399,6 +400,7 @@ func (n *Node) openEngine(context.Context) error {
 		Rejects:    n.loader,
 		OptOuts:    n.loader,
 		Retired:    lifecycle.IsRetired,
+		WholeStudy: study.WholeStudySQL,
 		Stopped:    n.Stopped,
 		Coverage:   coverage.NewTracker(n.catalog.Snapshot),
 		Writer:     n.Writer(),

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -218,6 +219,19 @@ func TestStudyKeepsItsPatientsForItsCohort(t *testing.T) {
 	own, err := dana.studies().QueriesFor(dana.ctx, *spec.Cohort, "labs")
 	s.must(err)
 	dana.expect("SELECT COUNT(*) FROM ("+own.SQL+") AS cohort", "2", "")
+
+	if count, err := dana.studies().CountCohort(dana.ctx, *spec.Cohort); err != nil || count.Remaining[0] != 2 {
+		t.Errorf("the count is %v, %v", count.Remaining, err)
+	}
+	_, _, err = cohort.Definitions(s.node.NewAccessStore()).Put(dana.ctx, "own", *spec.Cohort, saved.PutOptions{})
+	s.must(err)
+	filtered, err := dana.try(planner.Request{
+		SQL:     "SELECT COUNT(DISTINCT _subject) FROM labs",
+		Filters: []planner.Filter{{Column: cohort.FilterColumn, Values: []string{"own"}}},
+	})
+	if err != nil || filtered.rows != "2" {
+		t.Errorf("the filter leaves %q patients, %v", filtered.rows, err)
+	}
 
 	other := cohort.Cohort{Criteria: []cohort.Criterion{{Table: "labs", Tests: []string{"GLU", "NA"}}}}
 	if q, err := dana.studies().QueriesFor(dana.ctx, other, "labs"); err != nil || q.WholeStudy || !own.WholeStudy {

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/planner/completeness"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/lookup"
@@ -82,6 +83,10 @@ type Config struct {
 	// RefreshView, if set, refreshes a materialized view in its owner's name, for a reader who has to wait for that.
 	RefreshView func(context.Context, *schema.Table) error
 
+	// WholeStudy, if set, returns the query for all patients of the study through which a table is read, if that
+	// study was approved for the cohort. The study may lack the rows by which the criteria chose them.
+	WholeStudy func(_ cohort.Reader, _ cohort.Cohort, table string) string
+
 	// Retired reports whether a delivery has left with its period. If it is nil, none has.
 	Retired func(*catalog.Snapshot, *catalog.Delivery) bool
 	Logger  *slog.Logger // nil discards
@@ -92,6 +97,7 @@ type Config struct {
 // Engine runs statements.
 type Engine struct {
 	refreshView func(context.Context, *schema.Table) error
+	wholeStudy  func(cohort.Reader, cohort.Cohort, string) string
 
 	shares     bool
 	rollupsOff bool
@@ -157,6 +163,7 @@ func New(c Config) *Engine {
 		scheduler: c.Scheduler, gate: c.Gate, history: c.History,
 		shares:      c.Shares,
 		refreshView: c.RefreshView,
+		wholeStudy:  c.WholeStudy,
 
 		rollupsOff: c.NoRollups,
 		index:      c.Index,

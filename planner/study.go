@@ -27,19 +27,33 @@ func (s *execution) resolveCohorts(f *Filter) error {
 		if err != nil {
 			return err
 		}
-		plan, err := reader.Compile(d.Body)
+		sql, first, err := s.patientsOf(reader, d.Body)
 		if err == nil {
-			first := plan.Tables[0]
-			err = cmp.Or(reader.CheckReadable(plan), reader.CheckSamePeople(cmp.Or(base, first), first))
+			err = reader.CheckSamePeople(cmp.Or(base, first), first)
 		}
 		if err != nil {
 			return err
 		}
-		queries, base = append(queries, "SELECT person FROM ("+plan.SQL()+") AS cohort"), plan.Tables[0]
+		queries, base = append(queries, "SELECT person FROM ("+sql+") AS cohort"), first
 	}
 	f.People = strings.Join(queries, " UNION ALL ")
 	f.CheckTable = func(t *schema.Table) error { return reader.CheckSamePeople(base, t) }
 	return nil
+}
+
+// patientsOf returns the query for the patients of a saved cohort, and the table of its first criterion.
+func (s *execution) patientsOf(reader cohort.Reader, c cohort.Cohort) (string, *schema.Table, error) {
+	if first := c.Criteria[0].Table; s.wholeStudy != nil {
+		if sql := s.wholeStudy(reader, c, first); sql != "" {
+			t, _, err := reader.Table(first)
+			return sql, t, err
+		}
+	}
+	plan, err := reader.Compile(c)
+	if err != nil {
+		return "", nil, err
+	}
+	return plan.SQL(), plan.Tables[0], reader.CheckReadable(plan)
 }
 
 const codeStudyNotChosen = "study-not-chosen"

@@ -16,13 +16,16 @@ import (
 // CohortCount says how many patients remain after each criterion, of those whom the caller reads.
 type CohortCount struct {
 	Remaining []int64 `json:"remaining"`
-	cohort.Queries
+	Queries
 	Warnings []planner.Warning `json:"warnings"`
 }
 
 // CountCohort counts a cohort exactly.
 func (s Studies) CountCohort(ctx context.Context, c cohort.Cohort) (CohortCount, error) {
 	reader := s.reader(ctx)
+	if len(c.Criteria) > 0 && WholeStudySQL(reader, c, c.Criteria[0].Table) != "" {
+		return s.countWholeStudy(ctx, c)
+	}
 	plan, err := reader.Compile(c)
 	if err != nil {
 		return CohortCount{}, err
@@ -39,11 +42,22 @@ func (s Studies) CountCohort(ctx context.Context, c cohort.Cohort) (CohortCount,
 	return s.describeCount(ctx, c, plan, remaining)
 }
 
+// countWholeStudy counts the patients of the study that was approved for a cohort. Each of them met every criterion.
+func (s Studies) countWholeStudy(ctx context.Context, c cohort.Cohort) (CohortCount, error) {
+	queries, err := s.QueriesFor(ctx, c, c.Criteria[0].Table)
+	if err != nil {
+		return CohortCount{}, err
+	}
+	all := &countQuery{counts: []string{"COUNT(*)"}, from: " FROM (" + queries.SQL + ") AS everybody"}
+	err = s.countTogether(ctx, "", all)
+	return CohortCount{slices.Repeat(all.total, len(c.Criteria)), queries, []planner.Warning{}}, err
+}
+
 // describeCount adds the cohort's SQL and warnings to its counts.
 func (s Studies) describeCount(
 	ctx context.Context, c cohort.Cohort, plan *cohort.Plan, remaining *countQuery,
 ) (CohortCount, error) {
-	count := CohortCount{Remaining: remaining.total, Queries: plan.Queries(), Warnings: []planner.Warning{}}
+	count := CohortCount{remaining.total, Queries{Queries: plan.Queries()}, []planner.Warning{}}
 
 	for _, w := range remaining.warnings {
 		if w.Code != "masked-column" && !slices.Contains(strings.Split(settledDoubts, ","), w.Code) {

@@ -22,26 +22,35 @@ type Queries struct {
 func (s Studies) QueriesFor(ctx context.Context, c cohort.Cohort, table string) (Queries, error) {
 	reader := s.reader(ctx)
 	queries, err := reader.QueriesFor(c, table)
-	spec := approvedBehind(reader, table)
-	if spec == nil || spec.criteria() != (&Spec{Cohort: &c}).criteria() {
+	sql := WholeStudySQL(reader, c, table)
+	if sql == "" {
 		return Queries{Queries: queries}, err
 	}
 
-	var patients []string
-	for _, asked := range spec.Tables {
-		if t, ok := reader.Snap.Table(asked.Name); ok && approvedBehind(reader, t.Name) != nil {
-			patients = append(patients, "SELECT _subject AS person FROM "+t.SQLName()+" WHERE _subject IS NOT NULL")
-		}
-	}
-	sql := "SELECT person FROM (" + strings.Join(patients, " UNION ALL ") + ") AS members GROUP BY person"
 	whole := cohort.Queries{SQL: sql, AllSQL: "SELECT COUNT(*) FROM (" + sql + ") AS everybody"}
-	if err == nil && queries.IndexSQL != "" && spec.hasRowsOf(c) {
+	if err == nil && queries.IndexSQL != "" && approvedBehind(reader, table).hasRowsOf(c) {
 		whole.IndexType = queries.IndexType
 		// A patient who no longer meets the criteria has no event, but is one of the study's all the same.
 		whole.IndexSQL = "SELECT person AS _person, _index FROM (" + sql + ") AS everybody LEFT JOIN (" +
 			queries.IndexSQL + ") AS events ON _person = person"
 	}
 	return Queries{whole, true}, nil
+}
+
+// WholeStudySQL returns the query for all patients of the study through which a table is read, if that study was
+// approved for the cohort. Otherwise it returns "".
+func WholeStudySQL(reader cohort.Reader, c cohort.Cohort, table string) string {
+	spec := approvedBehind(reader, table)
+	if spec == nil || spec.criteria() != (&Spec{Cohort: &c}).criteria() {
+		return ""
+	}
+	var patients []string
+	for _, asked := range spec.Tables {
+		if t, ok := reader.Snap.Table(asked.Name); ok && approvedBehind(reader, t.Name) != nil {
+			patients = append(patients, "SELECT _subject AS person FROM "+t.SQLName()+" WHERE _subject IS NOT NULL")
+		}
+	}
+	return "SELECT person FROM (" + strings.Join(patients, " UNION ALL ") + ") AS members GROUP BY person"
 }
 
 // approvedBehind returns the definition in force of the study through which alone the reader reads a table, or nil.

@@ -15,7 +15,7 @@ import { useLoad, useTables } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { parseJSON } from "../state/storage";
 import { t } from "../text/en";
-import { cohortText as text, patientText, studyText } from "../text/research";
+import { cohortText as text, describeText, patientText, studyText } from "../text/research";
 import { DeletionNote } from "../widgets/deleted";
 import { openDialog } from "../widgets/dialog";
 import { Action, type Choice, Confirm, Input, Select } from "../widgets/form";
@@ -134,6 +134,7 @@ function Editor(props: Props) {
       <div class="stack">
         <Card title={studyText.patients}>
           <Attrition criteria={cohort.criteria} entries={entries} count={count} />
+          {count.data?.whole_study && <Notice tone="info">{describeText.wholeStudy}</Notice>}
           {!readable && (
             <Notice tone="info">
               {needsMapping ? text.needsMapping : text.uncounted}

@@ -11,7 +11,9 @@ import (
 
 	"github.com/assaydb/assay/node/dictionary"
 	"github.com/assaydb/assay/node/study"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -292,6 +294,27 @@ func TestCohortWarnsOnlyOfCodesThatMayBeItsTest(t *testing.T) {
 	expect(false)
 	s.deliver("labs", "H4", "2025-02", header+"P1,,RENAMED,1,u,\nP1,,OTHER,1,u,\n")
 	expect(true)
+}
+
+func TestCohortOfStandardTestsFiltersTheStandardView(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.withHistories(rand.New(rand.NewPCG(1, 1)))
+	c := cohort.Cohort{Criteria: []cohort.Criterion{{Table: "labs", Standard: true, Tests: []string{"a"}, Times: 2}}}
+	count, err := s.studies().CountCohort(s.ctx, c)
+	s.must(err)
+	_, _, err = cohort.Definitions(s.node.NewAccessStore()).Put(s.ctx, "twice", c, saved.PutOptions{})
+	s.must(err)
+	s.sql("CREATE VIEW above AS SELECT _subject AS who FROM labs_standard")
+
+	for _, sql := range []string{
+		"SELECT COUNT(DISTINCT _subject) FROM labs_standard", "SELECT COUNT(DISTINCT who) FROM above",
+	} {
+		filters := []planner.Filter{{Column: cohort.FilterColumn, Values: []string{"twice"}}}
+		got, err := s.try(planner.Request{SQL: sql, Filters: filters})
+		if want := count.Remaining[0]; err != nil || want == 0 || got.rows != fmt.Sprint(want) {
+			t.Errorf("%s: got %q, want %d: %v", sql, got.rows, want, err)
+		}
+	}
 }
 
 func TestDictionaryFindsNamesInAList(t *testing.T) {

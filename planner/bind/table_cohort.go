@@ -31,6 +31,9 @@ func (b *tableBinder) keepPeople(
 	// The other filters choose rows of the answer, not who belongs to the cohort.
 	views, whole := *b.views, *b.catalog
 	whole.filters, views.catalog = nil, &whole
+	// The criteria may read the very view through which the filter came here. That is no recursion.
+	views.statement = new(*views.statement)
+	views.viewStack = nil
 	v := &schema.Table{Name: f.Column, View: &schema.View{Query: f.People, Names: []string{"person"}}}
 	access := ViewAccess{Visible: true, Manages: true, Reader: whole.policy, Author: whole.policy}
 	people, hidden, err := views.bindDefinition(v, access, p)

@@ -13,7 +13,7 @@ func TestHeapPace(t *testing.T) {
 	var said []int
 	h := &gcTuner{limit: 16 << 30, setPercent: func(p int) { said = append(said, p) }}
 	for _, live := range []uint64{
-		0, 4 * mib, 96 * mib, 100 * mib, 192 * mib, 384 * mib, 400 * mib, 4096 * mib, 60 * mib,
+		0, 4 * mib, 256 * mib, 266 * mib, 512 * mib, 1024 * mib, 1070 * mib, 4096 * mib, 160 * mib,
 	} {
 		h.pace(heapStats{live: live})
 	}
@@ -23,8 +23,8 @@ func TestHeapPace(t *testing.T) {
 	}
 
 	said = nil
-	for _, pages := range []uint64{1000 * mib, 1600 * mib, 2000 * mib} {
-		h.pace(heapStats{live: 2000 * mib, pages: pages})
+	for _, pages := range []uint64{2000 * mib, 3200 * mib, 4000 * mib} {
+		h.pace(heapStats{live: 4000 * mib, pages: pages})
 	}
 
 	if want := []int{25, 10}; !slices.Equal(said, want) {

@@ -22,6 +22,7 @@ func TestStruckColumnGoesWhileAnExtensionWaits(t *testing.T) {
 func TestStruckRowsGoWhileAnotherPurposeWaits(t *testing.T) {
 	s, approved := openQuietSite(t, nil).withStudy("(patient) PER SOURCE")
 	s.sql("CREATE TABLE visits (patient TEXT, ward TEXT) SUBJECT (patient) PER SOURCE PROTECTED")
+	s.deliver("visits", "H3", "2025-01", "patient,ward\nP1,East\n")
 	s.putDocument("visits", "dictionary", `{"open":true}`)
 	dana := s.as("dana")
 	approved.Cohort, approved.Hospitals, approved.To = nil, []string{"H1", "H2"}, "2025-06"

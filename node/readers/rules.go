@@ -92,7 +92,7 @@ func (r *rules) apply(c change) error {
 	}
 	if err != nil {
 		return errs.New(errs.Corrupt, "corrupt-policy", "the audit log does not have all of the %s %.70q of that time",
-			c.noun, c.object)
+			c.noun, c.object).WithHint("check the log with assay audit verify")
 	}
 	return nil
 }

@@ -50,10 +50,17 @@ func TestOptOutIsWithdrawnWhole(t *testing.T) {
 		t.Errorf("found %d: %s", found.Total, lines)
 	}
 
-	withdraw("H1", "P1", "{[{H1 P1} {H1 P9}] 3 2 0 []}", "1 | 2 | 3")
-	withdraw("H1", "p3", "{[{H1 P003} {H1 p3}] 2 1 0 []}", "1 | 2 | 3 | 4")
-	withdraw("H1", "P4", "{[{H1 P4}] 1 0 1 [{ P4}]}", "1 | 2 | 3 | 4")
-	withdraw("", "P4", "{[{ P4}] 1 2 0 []}", "1 | 2 | 3 | 4 | 5 | 7")
+	withdraw("H1", "P1", "{[{H1 P1} {H1 P9}] 3 2 0 [] []}", "1 | 2 | 3")
+	withdraw("H1", "p3", "{[{H1 P003} {H1 p3}] 2 1 0 [] []}", "1 | 2 | 3 | 4")
+	withdraw("H1", "P4", "{[{H1 P4}] 1 0 1 [{ P4}] []}", "1 | 2 | 3 | 4")
+	withdraw("", "P4", "{[{ P4}] 1 2 0 [] []}", "1 | 2 | 3 | 4 | 5 | 7")
+
+	// A steward decides that a mistyped opt-out means P2, who later consents.
+	record("H1", "p2", true)
+	record("H1", "P2", true)
+	stella.sql("DELETE FROM opt_outs WHERE _period = 'similar'")
+	withdraw("H1", "P2", "{[{H1 P2}] 1 1 0 [] [{H1 p2}]}", "1 | 2 | 3 | 4 | 5 | 7")
+	withdraw("H1", "p2", "{[{H1 p2}] 1 0 0 [] []}", "1 | 2 | 3 | 4 | 5 | 7")
 
 	// The entry that came in one statement with a withdrawn one still has its author.
 	found, err = list.Search(stella.ctx, optout.Number{})

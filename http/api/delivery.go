@@ -28,6 +28,7 @@ type Delivery struct {
 	Added       uint64        `json:"added_index"`
 	Append      bool          `json:"append,omitempty"`       // it adds to its slot, and replaces nothing
 	HasQuestion bool          `json:"has_question,omitempty"` // it is held without rows, until a question is answered
+	TakenBack   bool          `json:"taken_back,omitempty"`   // its sender has withdrawn it while it was held
 	Amends      *schema.ID    `json:"amends,omitempty"`
 	Amended     int64         `json:"amended"` // rejects corrected by live amendments
 	Open        int64         `json:"open"`    // rejects not yet corrected

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
@@ -11,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
@@ -140,7 +142,7 @@ func listDeliveries(
 			v := describeDelivery(t.Name, snap, &h.Delivery)
 			v.State, v.Open, v.HasQuestion = receipt.StateHeld, h.Delivery.Rejected, h.Delivery.HasQuestion()
 			if h.Rejected {
-				v.State = receipt.StateRejected
+				v.State, v.TakenBack = receipt.StateRejected, strings.HasPrefix(h.Reason, coverage.WithdrawnPrefix)
 			}
 			if !yield(v) {
 				return

@@ -74,11 +74,26 @@ func (h handoverHandlers) handOver(w http.ResponseWriter, r *http.Request) error
 		if dryRun {
 			break
 		}
-		if err := item.give(); err != nil {
-			answer.Items[i].Refusal = cmp.Or(errs.As(err), &errs.Error{Detail: "it failed; try again"}).Detail
-		}
+		answer.Items[i].Refusal = item.giveTo(policy.For(to.Principal()))
 	}
 	return writeJSON(w, http.StatusOK, answer)
+}
+
+// giveTo returns why the thing stays with its owner, or "".
+func (item handedOver) giveTo(heir *access.Rights) string {
+	showsRows := item.Kind == string(access.Dashboard) || item.Kind == "chart"
+	if showsRows && heir.CanAny(access.Select) != nil {
+		return "the new owner may read no table, and could not open it"
+	}
+	err := item.give()
+	if err == nil {
+		return ""
+	}
+	e := cmp.Or(errs.As(err), &errs.Error{Detail: "it failed; try again"})
+	if item.RunsAsOwner && e.Code == "unknown-table" { // to the new owner, a table without a grant does not exist
+		return "the new owner may not read all of its tables"
+	}
+	return e.Detail
 }
 
 // listThings begins with tables and views, since the new owner may need them to run the rest.

@@ -16,3 +16,15 @@ func (s *Spellings) SimilarOnlyTo(given []renumber.Patient) (found []renumber.Pa
 	}
 	return found
 }
+
+// GivenLike returns the other given entries that differ from some numbers only in their spelling.
+func (s *Spellings) GivenLike(numbers []renumber.Patient) (found []renumber.Patient) {
+	for _, number := range numbers {
+		for _, e := range s.causesOf(number) {
+			if !slices.Contains(numbers, e) && !slices.Contains(found, e) {
+				found = append(found, e)
+			}
+		}
+	}
+	return found
+}

@@ -1,6 +1,7 @@
 package optout
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -24,6 +25,8 @@ type Withdrawal struct {
 	HiddenRows  int64 `json:"hidden_rows"`
 	// Remaining has the entries that still hide some, such as one for the same number at every hospital.
 	Remaining []Number `json:"remaining,omitempty"`
+	// Alike has the entries that stay although only their spelling differs, since they may mean another patient.
+	Alike []Number `json:"alike,omitempty"`
 }
 
 // Withdraw takes a patient off the list, under all numbers that are sure to be theirs.
@@ -42,7 +45,7 @@ func (l List) Withdraw(ctx context.Context, n Number, dryRun bool) (Withdrawal, 
 			WithHint("search the list; somebody may have withdrawn it meanwhile")
 	}
 
-	numbers, similar, err := l.numbersOf(ctx, n)
+	numbers, similar, alike, err := l.numbersOf(ctx, n)
 	if err != nil {
 		return Withdrawal{}, err
 	}
@@ -57,14 +60,18 @@ func (l List) Withdraw(ctx context.Context, n Number, dryRun bool) (Withdrawal, 
 	if _, _, err := l.Run.Rows(ctx, remove); err != nil {
 		return Withdrawal{}, err
 	}
-	if err := l.checkVisible(ctx, slices.Concat(numbers, similar), &w); err != nil {
+	params = map[string]any{}
+	staying, err := l.entriesWhere(ctx, anyOf(alike, "a", params), params)
+	w.Alike = staying.Numbers
+	if err := cmp.Or(err, l.checkVisible(ctx, slices.Concat(numbers, similar), &w)); err != nil {
 		return w, fmt.Errorf("the opt-out is withdrawn, but the patient's rows could not be counted: %w", err)
 	}
 	return w, nil
 }
 
-// numbersOf returns all numbers of a patient, and those that are hidden only because they are spelled like these.
-func (l List) numbersOf(ctx context.Context, n Number) (numbers, similar []renumber.Patient, _ error) {
+// numbersOf returns all numbers of a patient, those that are hidden only because they are spelled like these, and the
+// other opt-outs that are spelled like these.
+func (l List) numbersOf(ctx context.Context, n Number) (numbers, similar, alike []renumber.Patient, _ error) {
 	writer := l.Loader.Writer()
 	lists := writer.Lists(writer.Snapshot())
 	follow := func(starts []renumber.Patient) (all []renumber.Patient, _ error) {
@@ -85,14 +92,14 @@ func (l List) numbersOf(ctx context.Context, n Number) (numbers, similar []renum
 	}
 	numbers, err := follow(starts)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
 	spellings, err := lists.Spellings(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
 	similar, err = follow(spellings.SimilarOnlyTo(numbers))
-	return numbers, similar, err
+	return numbers, similar, spellings.GivenLike(numbers), err
 }
 
 // anyOf returns the condition for the entries of some numbers, and adds its parameters. No number stands in the SQL,

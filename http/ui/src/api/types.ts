@@ -136,6 +136,7 @@ export interface Mapping {
 export interface Delivery {
   delivery_id: string;
   has_question?: boolean;
+  taken_back?: boolean;
   table: string;
   source: string;
   period: string;

@@ -22,7 +22,16 @@ import { alertText as text, scheduleText } from "../text/schedules";
 import { Checkbox, type Choice, Confirm, Edit, Input, Select, type Values } from "../widgets/form";
 import { Await, Notice } from "../widgets/notice";
 import { NoMail, TimingFields } from "../widgets/timing";
-import { alertRequest, convertsTwice, KEY, needsUnit, readWatch, scheduledSQL, type Watch } from "./alert";
+import {
+  alertRequest,
+  comparesWithNumber,
+  convertsTwice,
+  KEY,
+  needsUnit,
+  readWatch,
+  scheduledSQL,
+  type Watch,
+} from "./alert";
 import { isCount, type Output } from "./output";
 import { unitsAsked } from "./probes";
 import { completed, isOneOf, type Scope, showsRows, typeOf } from "./question";
@@ -155,9 +164,13 @@ function isFigure(scope: Scope, output: Output): boolean {
   return !isOneOf(["min", "max"], output.measure.fn) || isNumeric(typeOf(scope, output.measure.column));
 }
 
-/** Whoever counts or lists results wants to hear of new ones. Figures by groups are held against a threshold. */
+/**
+ * Whoever counts or lists results wants to hear of new ones. Figures by groups are held against a threshold, unless
+ * they count the results beyond one.
+ */
 function usualChoice({ question, scope }: Asked, outputs: Output[]): string {
-  const isCounted = outputs.every(isCount) && !question.groups.length;
+  const onlyCounts = outputs.every((output) => "group" in output || isCount(output));
+  const isCounted = onlyCounts && (!question.groups.length || comparesWithNumber(question, scope));
   const figure = outputs.find((output) => output.role === "measure" && isFigure(scope, output));
   return isCounted || showsRows(completed(question, scope.table)) ? RESULTS : (figure?.name ?? WHOLE);
 }

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { isStudyCount } from "../api/names";
-import { storedSQL } from "../api/statement";
+import { ALL_DOUBTS, storedSQL } from "../api/statement";
 import type { Query, Statement, Warning } from "../api/types";
 import { cellLabel } from "../charts/labels";
 import type { Picked } from "../charts/spec";
@@ -23,6 +23,7 @@ import { Await, Notice } from "../widgets/notice";
 import { comparesWithNumber } from "./alert";
 import { Builder } from "./builder";
 import { columnChoices } from "./clause";
+import { dependsOnUnit } from "./formula";
 import { Part } from "./part";
 import { choosesPeriods, wholePeriodsOf } from "./periods";
 import { fit, needsFitting, unitsAsked } from "./probes";
@@ -260,7 +261,14 @@ function Answer(props: AnswerProps) {
   const remark = useRemark(props);
 
   // What is stored has the automatic bins as such, so that they fit again when the question is changed.
-  const kept = paramsOf({ ...asked, question: withTestsApart(question, scope) });
+  function toStore(order: Pick<Question, "sort" | "descending"> = {}) {
+    // A list by value is no figure: its reader sees each result with its unit and sign, as on the screen.
+    const accept = order.sort && statement.screenLimit && dependsOnUnit(scope, order.sort) ? ALL_DOUBTS : asked.accept;
+    const sorted = { ...asked, accept, question: { ...asked.question, ...order } };
+    const kept = paramsOf({ ...sorted, question: { ...withTestsApart(question, scope), ...order } });
+    return { statement: requestOf(sorted).statement, kept };
+  }
+  const { kept } = toStore();
 
   const [tied, setTied] = useState<string[]>([]);
   async function check(query: Query, ran: Statement, abort: AbortSignal): Promise<Warning[]> {
@@ -316,6 +324,8 @@ function Answer(props: AnswerProps) {
         kept={kept}
         origins={origins}
         alert={(query) => <ScheduleButton asked={{ ...asked, study: query.study }} kept={kept} />}
+        // Under a limit, the question's own order chooses the rows.
+        sortedBy={question.limit ? undefined : (sort, descending) => toStore({ sort, descending })}
         belowTable={(query, statement) => <Total {...{ scope, query, statement }} question={fitted} />}
         onKeep={(values) =>
           onChange({

@@ -18,7 +18,7 @@ export const deliveryColumns: ListColumn<Delivery>[] = [
     ),
   ],
   [deliveryText.hospital, (d) => hospitalLabel(d.source)],
-  [deliveryText.status, (d) => <Badge state={d.state} />],
+  [deliveryText.status, (d) => <Badge state={d.taken_back ? "reverted" : d.state} />],
   [deliveryText.rows, (d) => formatCount(d.accepted)],
   [deliveryText.rowsToCorrect, (d) => formatCount(d.open)],
   [deliveryText.received, (d) => formatTime(d.loaded_at)],

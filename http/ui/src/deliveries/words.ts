@@ -44,7 +44,10 @@ const routine = [
 
 type Facts = Pick<Receipt, "warnings" | "comparison" | "period">;
 
-function warningInWords(warning: string, { comparison, period, warnings }: Facts): string {
+function warningInWords(warning: string, { comparison, period, warnings, state }: Facts & Partial<Receipt>): string {
+  const hasEnded = ["rejected", "reverted", "superseded", "retired"].includes(state ?? "");
+  if (hasEnded && warning.includes("count twice until")) return "";
+
   const change = comparison?.differences?.find((d) => warning.startsWith(d.text));
   const earlier = formatPeriod(comparison?.period ?? "");
   if (change?.check === "rows") return deliveryText.rowsDiffer(Number(change.now), Number(change.before), earlier);

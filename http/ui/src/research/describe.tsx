@@ -129,7 +129,7 @@ function Workspace({ entries, tables, saved }: { entries: Entry[]; tables: Table
     saved.filter((each) => each.name === name).map((each) => ({ ...each, title: each.title || each.name }));
   const study = studyOf(tables.map(({ name }) => name));
   const everybody = study ? [{ criteria: [], title: cohortText.allPatientsOf(studyTitle(study)) }] : [];
-  const own = unsaved ? [{ ...unsaved, title: text.unsaved }] : everybody;
+  const own = unsaved ? [{ ...unsaved, title: (params.whole && everybody[0]?.title) || text.unsaved }] : everybody;
   const chosen: (Cohort & { title: string })[] = [...(params.name ? named(params.name) : own), ...named(params.beside)];
   const criteria = chosen.flatMap((cohort) => cohort.criteria);
 

@@ -3,7 +3,7 @@ import { hospitalLabel, readAllHospitalNames } from "../api/hospitals";
 import { call, read, v1, working } from "../api/http";
 import { me } from "../api/me";
 import { formatDay, formatPeriod, formatTime } from "../lib/format";
-import { refreshIdentity } from "../state/identity";
+import { refreshIdentity, workIn } from "../state/identity";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { t } from "../text/en";
@@ -28,12 +28,17 @@ export function StudyScreen() {
   const study = useLoad(() => read<Study>(v1`/studies/${name}`), [name]);
   // An approval or an end changes what a member's menu offers.
   useEffect(() => void refreshIdentity().catch(() => {}), [study.data?.state]);
-  const worksInIt = !!me.value.studies?.includes(name) && working.study === name;
+  const isMember = !!study.data && !!me.value.studies?.includes(name);
+  const enter = (
+    <Action primary run={() => workIn(name)}>
+      {text.workInIt}
+    </Action>
+  );
   return (
     <Page
       title={study.data?.title ?? (study.data || study.error ? name : t.shell.studies)}
       about={study.data?.purpose}
-      actions={study.data && worksInIt && <AskLink {...study.data} {...study.data.in_force} />}
+      actions={isMember && (working.study === name ? <AskLink {...study.data!} {...study.data!.in_force} /> : enter)}
       menu={study.data && <Steps study={study.data} changed={study.reload} />}
     >
       <Await value={study}>{(data) => <Details study={data} changed={study.reload} />}</Await>
@@ -43,7 +48,7 @@ export function StudyScreen() {
 
 const AskLink = ({ tables, cohort }: Study) => (
   <>
-    <a class="button" href={linkTo("describe", cohort && cohortParams(cohort))}>
+    <a class="button" href={linkTo("describe", cohort && { ...cohortParams(cohort), whole: "1" })}>
       {text.describeIt}
     </a>
     <a class="button primary" href={linkTo("ask", { table: tables[0]?.table })}>

@@ -2,7 +2,7 @@ import { type Signal, signal } from "@preact/signals";
 import { ChevronDown, Download as DownloadIcon } from "lucide";
 import { useEffect, useMemo } from "preact/hooks";
 import type { Rows } from "../api/arrow";
-import { call, request, v1 } from "../api/http";
+import { call, problemOf, request, v1 } from "../api/http";
 import { quoteName, quoteText } from "../api/names";
 import { runQuery } from "../api/sql";
 import type { Query, Statement, Warning } from "../api/types";
@@ -11,6 +11,7 @@ import { fileName } from "../lib/format";
 import { unique } from "../lib/lists";
 import { studyNote, withStudy } from "../names/study";
 import { isConcealed } from "../state/route";
+import { notify } from "../state/toast";
 import { charts } from "../text/charts";
 import { answerText } from "../text/results";
 import { closeDialog, openDialog } from "../widgets/dialog";
@@ -88,6 +89,8 @@ interface Props {
   head: Rows;
   /** Returns the result to write, which may have more rows or another order. */
   stored(): Promise<Query>;
+  /** Runs the statement again. */
+  retry?(): void;
   name: string;
   headingOf?(column: string): string;
   /** The page's own warnings. The server adds its own to a workbook. */
@@ -110,8 +113,15 @@ export function Download(props: Props) {
   const zones = unique(head.columns.filter(({ type }) => type === "TIMESTAMP").map(({ zone }) => zone));
   const zone = zones.length === 1 ? zones[0] : undefined;
   async function download(format: string) {
-    const whole = await stored();
-    await save(whole, { name, format, zone, layout: layoutFor(props, whole) });
+    try {
+      const whole = await stored();
+      await save(whole, { name, format, zone, layout: layoutFor(props, whole) });
+    } catch (error) {
+      if (problemOf(error).code !== "rights-changed" || !props.retry) throw error;
+      closeDialog();
+      notify(answerText.askedAnew);
+      props.retry();
+    }
   }
   const picture = props.exporter?.value;
   const entries = (

@@ -69,6 +69,8 @@ interface Props extends ChartOptions {
   origins?: Origins;
   /** The question as it is stored, in place of the same parameters of the screen. */
   kept?: Params;
+  /** Returns what is stored in place of the above while the table is sorted by a column. */
+  sortedBy?(column: string, descending: boolean): Pick<Props, "statement" | "kept">;
   belowTable?(query: Query, statement: Statement): ComponentChildren;
 }
 
@@ -156,7 +158,7 @@ function Pending({ wait, retry, children, ...props }: PendingProps) {
         {error ? (
           <Failure error={error} retry={retry} remedies={waysOut(error, props)} />
         ) : (
-          <Finished {...props} {...data!} />
+          <Finished {...props} {...data!} retry={retry} />
         )}
       </Acceptable.Provider>
     );
@@ -240,7 +242,7 @@ function chosenSpec({ suggested: suggest, keys }: Props, head: Rows): ChartSpec 
   return chartSpec(head, { ...suggested, ...columns, ...measures, ...grouping, ...chosen }, keys);
 }
 
-function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; found: Warning[] }) {
+function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; found: Warning[]; retry?(): void }) {
   const { query, head, statement, initial, labels } = props;
   const [derived, setDerived] = useState<Warning[]>([]);
   const sorting = useSorting(props);
@@ -253,6 +255,9 @@ function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; fo
       </>
     );
   const spec = chosenSpec(props, head);
+  const showsChart = (route.value.params.tab ?? initial) === "chart";
+  const order = showsChart ? undefined : sorting.order;
+  const sorted = order && props.sortedBy?.(head.columns[order.column].name, order.descending);
 
   const settings = (
     <>
@@ -262,17 +267,18 @@ function Finished(props: Props & { query: Query; head: Rows; tables: Table[]; fo
   );
   const tools = (
     <>
-      {(route.value.params.tab ?? initial) === "chart" && (
+      {showsChart && (
         <Popover atEnd class="quiet" summary={settings}>
           <ChartControls head={head} spec={spec} labels={labels} summarized={!!props.keys} onChange={setParams} />
         </Popover>
       )}
-      {can("select") && !props.plain && <Sharing {...props} spec={spec} />}
+      {can("select") && !props.plain && <Sharing {...props} {...sorted} spec={spec} />}
       <Download
         head={head}
         query={query}
         headingOf={(column) => headingIn(labels, column)}
         stored={sorting.stored}
+        retry={props.retry}
         notes={props.found}
         name={props.title ?? nameOf(statement, head)}
         exporter={exporter}

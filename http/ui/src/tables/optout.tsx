@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import type { Table, Warning } from "../api/types";
-import { announce } from "../api/warnings";
+import { announce, pendingWarnings } from "../api/warnings";
 import { formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
@@ -37,6 +37,7 @@ interface Withdrawal {
   visible_rows: number;
   hidden_rows: number;
   remaining?: PatientNumber[];
+  alike?: PatientNumber[];
 }
 
 const whereOf = ({ source }: PatientNumber) => (source ? hospitalLabel(source) : text.everyHospital);
@@ -48,7 +49,7 @@ async function record(values: Values) {
   if (!!body.source === !!values.everywhere) throw new Error(text.needsSource);
 
   const { added, warnings } = await call<{ added: boolean; warnings?: Warning[] }>("POST", v1`/opt-outs`, { body });
-  announce(warnings);
+  announce(warnings?.filter(({ code }) => code !== "opt-out-similar")); // the page lists those numbers
   notify(added ? text.recorded : text.recordedBefore);
 }
 
@@ -79,7 +80,14 @@ async function askToWithdraw({ source, patient }: Entry, changed: () => void) {
   );
   openForm(text.withdrawTitle, text.withdraw, effect, async () => {
     const outcome = await send().finally(changed);
-    openDialog(text.withdrawn, <Outcome {...outcome} />);
+    pendingWarnings.value = [];
+    openDialog(
+      text.withdrawn,
+      <>
+        <Outcome {...outcome} />
+        {outcome.alike && <Notice tone="warn">{text.alikeStay(outcome.alike.map(inWords))}</Notice>}
+      </>,
+    );
   });
 }
 

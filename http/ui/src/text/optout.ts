@@ -37,6 +37,9 @@ export const optOutText = {
     (entries.length
       ? `The list also has ${list(entries)}. Withdraw that only if it means nobody else.`
       : "The list has another number or spelling that may be theirs. Search for it."),
+  alikeStay: (entries: string[]) =>
+    `The list still has ${list(entries)}, which differs only in its spelling. If that means the same patient, ` +
+    "withdraw it too.",
 
   record: "Record an opt-out",
   note: "Analysts and studies stop seeing this patient's rows at once. The rows stay stored, and the hospital sees them.",

@@ -206,6 +206,7 @@ export const studyText = {
   all: "Studies that concern you",
   intro: "A study lets its members read some patients' rows, for one purpose and until it ends.",
   none: "No study concerns you yet. Apply for one, and a steward decides on it.",
+  workInIt: "Work in this study",
   describeIt: "Describe its patients",
   askAboutIt: "Ask about its patients",
   parts: { what: "The study", who: "Its patients", data: "Its data", access: "Who reads it, and how long" },

@@ -31,6 +31,7 @@ export const answerText = {
     `Rows ${number(from)} to ${number(to)} of ${number(all)}. Scroll for more.`,
   download: (format: string) => `Download ${format}`,
   doubles: "Write decimals as doubles in Parquet, Feather and Arrow, as pandas needs them",
+  askedAnew: "Permissions have changed, so the answer was brought up to date. Download it again.",
   otherFormats: "Other formats",
   moreDownloads: "More downloads",
   saveOrShare: "Save or share",

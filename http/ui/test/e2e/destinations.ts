@@ -154,23 +154,43 @@ function expectAmong(where: string, shown: string[][], wanted: Row[]) {
 
 const figureAt = (drawn: Drawn) => (drawn.figure ? withTestKey(drawn).keys.length : 3);
 
+const gridRows = async (p: Person) => (await shownRows(p, ".grid")).map((row) => row.slice(1));
+
 async function checkScreen(p: Person, drawn: Drawn) {
   const wanted = answerOf(drawn);
-  const grid = async () => (await shownRows(p, ".grid")).map((row) => row.slice(1));
-  await p.see(new RegExp(`^${Math.min(1000, wanted.length).toLocaleString("en")} rows?,`));
-  expectAmong("the screen", await grid(), wanted);
 
+  await p.see(new RegExp(`^${Math.min(1000, wanted.length).toLocaleString("en")} rows?,`));
+  expectAmong("the screen", await gridRows(p), wanted);
+
+  await sortDescending(p, drawn);
+  expectSorted("the sorted download", drawn, rowsIn(await downloadCSV(p)));
+}
+
+function highestOf(drawn: Drawn): number[] {
   const at = figureAt(drawn);
-  const highest = wanted.flatMap((row) => (row[at] === null ? [] : Number(row[at]))).sort((a, b) => b - a);
-  for (const _ of ["ascending", "descending"]) await p.clickOn(p.page.locator(".grid th button").nth(at));
+  return answerOf(drawn)
+    .flatMap((row) => (row[at] === null ? [] : Number(row[at])))
+    .sort((a, b) => b - a);
+}
+
+async function sortDescending(p: Person, drawn: Drawn) {
+  const [at, highest] = [figureAt(drawn), highestOf(drawn)];
+  const heading = p.page.locator(".grid th:has(button)").nth(at);
+  for (const order of ["ascending", "descending"]) {
+    await p.clickOn(heading.locator("button").first());
+    await eventually(`the order ${order}`, async () => (await heading.getAttribute("aria-sort")) === order);
+  }
   await eventually("the highest figures", async () => {
-    const shown = await grid();
+    const shown = await gridRows(p);
     return highest.slice(0, shown.length).every((figure, i) => isShown(shown[i][at], figure));
   });
-  const sorted = rowsIn(await downloadCSV(p));
-  expectRows("the sorted download", drawn, sorted);
+}
+
+function expectSorted(what: string, drawn: Drawn, rows: ReturnType<typeof rowsIn>) {
+  const highest = highestOf(drawn);
+  expectRows(what, drawn, rows);
   deepEqual(
-    sorted.slice(0, highest.length).map((row) => spell(row[at])),
+    rows.slice(0, highest.length).map((row) => spell(row[figureAt(drawn)])),
     highest.map(spell),
   );
 }
@@ -204,6 +224,7 @@ async function downloadCard(p: Person, title: string) {
 }
 
 async function checkCard(p: Person, drawn: Drawn, title: string, headings: string[]) {
+  await sortDescending(p, drawn);
   await p.click("Add to dashboard");
   await p.choose("Dashboard", "New dashboard");
   await p.fill({ Title: title, "Title of the dashboard": title });
@@ -211,7 +232,7 @@ async function checkCard(p: Person, drawn: Drawn, title: string, headings: strin
   await p.click("Add to dashboard");
   await p.click("Open the dashboard");
   const csv = await downloadCard(p, title);
-  expectRows("the card", drawn, rowsIn(csv));
+  expectSorted("the card", drawn, rowsIn(csv));
   deepEqual(cellsOf(csv)[0], headings);
   expectAmong("the card's table", await shownRows(p, ".tile"), answerOf(drawn));
 

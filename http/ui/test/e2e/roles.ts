@@ -50,7 +50,7 @@ async function setUp() {
 const CRITERIA = [{ table: "labs", tests: ["GLU"], at_least: 200, unit: "mg/dL" }];
 const chosen = new Set(results.filter((r) => r.unit === "mg/dL" && r.value >= 200).map(personOf));
 const cohortParams = new URLSearchParams({ c: JSON.stringify(CRITERIA) });
-const lineIn = (p: Person, label: string) => p.page.locator(".characteristics tr", { hasText: label }).first();
+const lineIn = (p: Person, label: string) => p.page.locator(".characteristics tbody tr", { hasText: label }).first();
 
 story("an application keeps its cohort, and Describe has all patients of the study", null, async (p) => {
   await setUp();
@@ -193,6 +193,11 @@ story("a leaver's things are handed over in one step", null, async (p) => {
   const study = { purpose: "Planning", end: "2040-01-01", tables: [{ table: "labs", columns: ["value"] }] };
   await send("ada", "PUT", "/studies/ours", { ...study, members: ["ada", "bob"] });
   await send("ada", "PUT", "/studies/alone", study);
+
+  // An auditor reads no table, and so gets nothing that shows rows.
+  const { items } = await send("root", "POST", "/users/ada/handover", { owner: "ida" });
+  const refusalOf = (wanted: string) => items.find(({ kind }: { kind: string }) => kind === wanted).refusal;
+  for (const kind of ["dashboard", "chart", "schedule"]) match(refusalOf(kind), /^the new owner may/);
 
   await become(p, node.url, "root");
   await p.go("Users");

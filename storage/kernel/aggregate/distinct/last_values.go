@@ -29,7 +29,8 @@ func (l *lastValues) changed(r *accum.Rows, v *batch.Vector, groups int) *accum.
 	l.words = accum.Grow(l.words, groups)
 	sel, groupOf, n := accum.Resize(l.out.Sel, r.Len), accum.Resize(l.out.Groups, r.Len), 0
 	for k, g := range r.Groups[:r.Len] {
-		row, word := r.Row(k), uint64(0)
+		row := r.Row(k)
+		var word uint64
 		switch {
 		case v.Valid != nil && v.Valid[row] == 0:
 			continue

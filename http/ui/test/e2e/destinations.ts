@@ -298,6 +298,9 @@ async function sendEverywhere(p: Person, drawn: Drawn, round: number) {
   await p.click("Save chart");
   await p.confirm({ Title: title });
   await p.click("Create endpoint");
+  await p.page.locator("dialog [name=name]").fill(MARKUP);
+  await p.page.keyboard.press("Enter");
+  await p.page.getByRole("alert").getByText(MARKUP).waitFor();
   await p.page.locator("dialog [name=name]").fill(`round${round}`);
   await p.confirm();
   expectRows("the endpoint", drawn, (await send("ada", "GET", `/q/round${round}`)).rows);

@@ -204,8 +204,14 @@ func TestSlipsBesideAStudy(t *testing.T) {
 	dana.expect("SELECT COUNT(*) FROM study_g.blinded", "0", "")
 
 	s.sql("CREATE MASK ON labs (test) TO study_g USING NULL")
-	_, err = s.studies().CountCohort(dana.ctx, *spec.Cohort)
+	other := cohort.Cohort{Criteria: []cohort.Criterion{{Table: "labs", Tests: []string{"GLU", "NA"}}}}
+	_, err = s.studies().CountCohort(dana.ctx, other)
 	s.expectCode(err, "access-denied")
+
+	// The study's own cohort is all its patients, so its criteria need no column.
+	own, err := s.studies().CountCohort(dana.ctx, *spec.Cohort)
+	s.must(err)
+	dana.expect("SELECT COUNT(DISTINCT _subject) FROM labs", fmt.Sprint(own.Remaining[0]), "")
 }
 
 func TestRefusalReachesTheTablesOfAStudy(t *testing.T) {

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import type { Table, Warning } from "../api/types";
-import { announce, pendingWarnings } from "../api/warnings";
+import { announce } from "../api/warnings";
 import { formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
@@ -49,7 +49,7 @@ async function record(values: Values) {
   if (!!body.source === !!values.everywhere) throw new Error(text.needsSource);
 
   const { added, warnings } = await call<{ added: boolean; warnings?: Warning[] }>("POST", v1`/opt-outs`, { body });
-  announce(warnings?.filter(({ code }) => code !== "opt-out-similar")); // the page lists those numbers
+  announce(warnings?.filter(({ message }) => !message.includes("hidden too"))); // the page lists those numbers
   notify(added ? text.recorded : text.recordedBefore);
 }
 
@@ -80,7 +80,6 @@ async function askToWithdraw({ source, patient }: Entry, changed: () => void) {
   );
   openForm(text.withdrawTitle, text.withdraw, effect, async () => {
     const outcome = await send().finally(changed);
-    pendingWarnings.value = [];
     openDialog(
       text.withdrawn,
       <>

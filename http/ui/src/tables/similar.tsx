@@ -2,7 +2,6 @@ import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import { postStatement, selectRows } from "../api/sql";
 import type { Table } from "../api/types";
-import { pendingWarnings } from "../api/warnings";
 import { useLoad } from "../state/load";
 import { optOutText as text } from "../text/optout";
 import { Confirm } from "../widgets/form";
@@ -21,7 +20,6 @@ async function decide(params: { source: string; patient: string }, isSame: boole
   if (isSame) await call("POST", v1`/opt-outs`, { body: params });
   const sql = `DELETE ${SIMILAR} AND COALESCE(source, '') = :source AND patient = :patient`;
   await postStatement(v1`/sql`, { sql, params });
-  pendingWarnings.value = []; // such as that the opt-out matches nobody
 }
 
 /** Lists the numbers that are hidden only for their spelling. It shows nothing if there are none. */
